@@ -230,7 +230,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     }
 
     /// <summary>Asks those participants to prepare that have not voted, once the beginning of the transaction is durable.</summary>
-    protected void SendPrepare(IReadOnlyCollection<string> awaited, Effects effects)
+    protected void SendPrepare(IReadOnlyCollection<string> awaited, Effects effects, PaxosCommit.AcceptorSet reserves = default)
     {
         for (var i = 0; i < Operations.Count; i++)
         {
@@ -238,7 +238,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
             var participant = transaction.Participants[i];
             var isQueued = _respondedAt.TryGetValue(participant, out var at) && _sentAt - at < 3 * settings.RetryInterval;
             if (awaited.Contains(participant) && !isQueued)
-                effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[i], Request));
+                effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[i], Request) { Reserves = reserves });
         }
     }
 

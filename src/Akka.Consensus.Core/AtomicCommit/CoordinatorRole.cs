@@ -27,6 +27,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     private readonly SortedDictionary<TransactionId, Coordinator> _active = [];
     private readonly OutcomeWaiters _waiters = new(settings);
     private readonly ManualResolution _manual = new(self, settings, state);
+    private readonly PaxosCommit.FastestQuorum _fastest = new(settings);
     private Membership _membership = Membership.Founded(voters);
     private bool _isAdmitted;
 
@@ -229,6 +230,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
 
         var coordinator = Add(run.Transaction);
         (coordinator.Request, coordinator.MaxSilence) = (run.Request, run.MaxSilence);
+        if (run.Request is not null)
+            (coordinator as PaxosCommit.Coordinator)?.Prefer(now, _fastest);
         Await(now, run, coordinator, effects);
         coordinator.Begin(now, run.Operations, run.Timeout, effects);
         CompleteIfDecided(now, coordinator, effects);

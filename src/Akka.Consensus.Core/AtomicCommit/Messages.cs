@@ -118,7 +118,11 @@ internal interface ITransactionMessage : IMessage
 }
 
 /// <summary>Asks a participant to prepare its operation, so that it can still be undone, and to vote.</summary>
-internal sealed record Prepare(Transaction Transaction, Operation Operation, RequestTag? Request = null) : ITransactionMessage;
+internal sealed record Prepare(Transaction Transaction, Operation Operation, RequestTag? Request = null) : ITransactionMessage
+{
+    /// <summary>The acceptors that need only a repeated vote of an attempt.</summary>
+    public PaxosCommit.AcceptorSet Reserves { get; init; }
+}
 
 /// <summary>A participant's vote.</summary>
 /// <param name="Transaction">The transaction.</param>

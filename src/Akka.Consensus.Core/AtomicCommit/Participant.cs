@@ -48,6 +48,9 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>An attempt's place in the queue, until it votes.</summary>
     public Claim? Claim { get; set; }
 
+    /// <inheritdoc cref="Prepare.Reserves"/>
+    public PaxosCommit.AcceptorSet Reserves { get; set; }
+
     /// <summary>What the vote tells the client.</summary>
     public VoteDetail? Detail { get; set; }
 

@@ -160,6 +160,7 @@ internal partial class ParticipantRole : IRole
 
     private static void VoteAgain(RoleAddress from, Participant known, Effects effects)
     {
+        known.Reserves = default;
         if (known.Request is not null)
             effects.Send(from, new Preparing(known.Transaction));
         if (known.IsInDoubt)
@@ -198,7 +199,7 @@ internal partial class ParticipantRole : IRole
     private void Open(TimeSpan now, Prepare prepare, Effects effects)
     {
         var branch = Add(prepare.Transaction, prepare.Operation);
-        (branch.Since, branch.HeardAt, branch.Request) = (now, now, prepare.Request);
+        (branch.Since, branch.HeardAt, branch.Request, branch.Reserves) = (now, now, prepare.Request, prepare.Reserves);
         _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
         if (_branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
             VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);

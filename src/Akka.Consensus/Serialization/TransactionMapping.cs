@@ -22,7 +22,12 @@ internal static class TransactionMapping
             },
             Prepare { Request: { } request } part => new Proto.TransactionMessage
             {
-                PrepareAttempt = new() { Prepare = ToProto(part.Transaction, part.Operation), Request = RequestMapping.ToProto(request) },
+                PrepareAttempt = new()
+                {
+                    Prepare = ToProto(part.Transaction, part.Operation),
+                    Request = RequestMapping.ToProto(request),
+                    Reserves = part.Reserves.Bits,
+                },
             },
             Preparing preparing => new Proto.TransactionMessage { Preparing = ToProto(preparing.Transaction) },
             Wound wound => new Proto.TransactionMessage { Wound = ToProto(wound.Transaction) },
@@ -88,7 +93,10 @@ internal static class TransactionMapping
             MaxSilence = TimeSpan.FromTicks(from.RunAttempt.MaxSilenceTicks),
         },
         Body.PrepareAttempt => new Prepare(FromProto(from.PrepareAttempt.Prepare.Transaction),
-            FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request)),
+            FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request))
+        {
+            Reserves = new AcceptorSet(from.PrepareAttempt.Reserves),
+        },
         Body.Preparing => new Preparing(FromProto(from.Preparing)),
         Body.Wound => new Wound(FromProto(from.Wound)),
         Body.GetReceipt => RequestMapping.FromProto(from.GetReceipt),

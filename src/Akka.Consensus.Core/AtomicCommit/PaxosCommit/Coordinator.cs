@@ -23,9 +23,11 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     Func<int, TimeSpan> backoff)
     : AtomicCommit.Coordinator(transaction, settings)
 {
+    private readonly TimeSpan _retryInterval = settings.RetryInterval;
     private readonly TimeSpan _patience = 2 * settings.RetryInterval;
     private readonly TimeSpan _longestSearch = settings.Patience;
     private readonly TimeSpan _suspicion = settings.SuspicionTimeout;
+    private readonly string _name = VoteValue.NameOf(transaction);
     private readonly Quorum _quorum = Quorum.Majority(transaction.Acceptors);
     private readonly SortedDictionary<InstanceId, HashSet<NodeId>> _voters = [];
     private readonly SortedDictionary<InstanceId, Value> _chosen = [];
@@ -33,6 +35,8 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private readonly List<RoleAddress> _askers = [];
     private readonly SortedSet<NodeId> _acceptorsThatForgot = [];
     private readonly SortedSet<string> _participantsThatForgot = new(StringComparer.Ordinal);
+    private FastestQuorum? _fastest;
+    private AcceptorSet _reserves;
     private Attempt? _attempt;
     private Ballot _seen = Ballot.Zero;
     private TimeSpan _notBefore;
@@ -54,6 +58,9 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     private PrepareVotes Registration =>
         new(Transaction, new SinglePaxos.Prepare(Ballot.Zero, [.. Transaction.Participants.Select(InstanceOf)]));
+
+    /// <summary>Begins with only a majority of the acceptors, if one is known to respond.</summary>
+    public void Prefer(TimeSpan now, FastestQuorum fastest) => (_fastest, _reserves) = (fastest, fastest.Reserves(now, Transaction));
 
     /// <summary>Finishes a transaction that another node began. Proposes an abort for each participant without a vote.</summary>
     public void TakeOver(TimeSpan now, Effects effects)
@@ -145,10 +152,12 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects)
     {
+        if (_attempt is not null || now - BegunAt >= _retryInterval)
+            _reserves = default;
         if (_attempt is null)
         {
             if (IsRegistered && Operations.Count > 0)
-                SendPrepare(Missing, effects);
+                SendPrepare(Missing, effects, _reserves);
             else if (IsCollecting(now))
                 SendToAcceptors(Registration, effects);
             else if (Deadline > now)
@@ -189,15 +198,18 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     protected override bool HasVoted(string participant) =>
         _chosen.TryGetValue(InstanceOf(participant), out var vote) && VoteValue.IsPrepared(vote);
 
-    private InstanceId InstanceOf(string participant) => VoteValue.InstanceOf(Transaction, participant);
+    private InstanceId InstanceOf(string participant) => new(_name, participant);
 
     private void OnRegistered(TimeSpan now, NodeId acceptor, Promise promise, Effects effects)
     {
         // The acceptor has long had all votes that it needs. To wait for the timeout is useless then, and there may be none.
         if (_isQuestioned && promise.Instances.Any(i => i.Accepted is not null))
             Deadline = now;
-        if (!IsRegistered && _registered.Add(acceptor) && IsRegistered && _attempt is null)
-            SendNow(now, effects);
+        if (IsRegistered || !_registered.Add(acceptor) || !IsRegistered || _attempt is not null)
+            return;
+        if (_reserves == default)
+            _fastest?.Record(now, _registered);
+        SendNow(now, effects);
     }
 
     private void OnCollected(NodeId from, Collected collected)
@@ -293,7 +305,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     private void SendToAcceptors(IMessage message, Effects effects)
     {
-        foreach (var acceptor in Transaction.Acceptors)
-            effects.SendWhenDurable(new RoleAddress(Role.CommitAcceptor, acceptor.Value), message);
+        foreach (var acceptor in _reserves.Others(Transaction))
+            effects.SendWhenDurable(acceptor, message);
     }
 }

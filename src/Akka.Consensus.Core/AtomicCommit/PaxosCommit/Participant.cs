@@ -25,8 +25,9 @@ internal class Participant(string name, Transaction transaction, Operation opera
     public override void SendVote(Vote vote, string? reason, Effects effects)
     {
         var proposal = new ProposeVote(Transaction, vote, reason, Detail);
-        foreach (var acceptor in Transaction.Acceptors)
-            effects.SendWhenDurable(new RoleAddress(Role.CommitAcceptor, acceptor.Value), proposal);
+        foreach (var acceptor in Reserves.Others(Transaction))
+            effects.SendWhenDurable(acceptor, proposal);
+        Reserves = default;
     }
 
     /// <summary>
