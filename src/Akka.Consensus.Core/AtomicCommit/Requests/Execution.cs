@@ -59,13 +59,17 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     /// <summary>Handles the participants' reports, in their order; null for one that has not responded.</summary>
     public Step OnReceipts(TimeSpan now, IReadOnlyList<ReceiptReport?> reports)
     {
+        var wasCommitted = _isCommitted;
         var receipts = reports.Select((report, index) => (Index: index, Item: report?.Receipt!)).Where(r => r.Item is not null).ToList();
         foreach (var (index, receipt) in receipts.Where(r => r.Item.Refusal is null && IsOwn(r.Item)))
             (_results[index], _isCommitted) = (receipt.Result, true);
         int? silent = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => (int?)r.Index).Min();
         var mayWait = silent is not null && now < deadline;
+
+        // A participant may have reported before a concurrent call reached it.
+        var mayBeOutdated = !wasCommitted && silent is null && _results.Count < reports.Count;
         if (_isCommitted)
-            return mayWait ? Lookup(now) : new Step.Committed(_results);
+            return mayWait || mayBeOutdated ? Lookup(now) : new Step.Committed(_results);
         if (receipts.Exists(r => r.Item.Refusal is null) || (receipts.Count > 0 && !IsOwn(receipts.MinBy(r => r.Item.At).Item)))
             return new Step.Mismatch();
         if (receipts.Count > 0 && receipts.MinBy(r => r.Item.At) is var first)

@@ -36,7 +36,7 @@ internal class Receipts(CommitSettings settings)
     public IEnumerable<Receipt> Items =>
         _repeatable.UnorderedItems.Concat(_others.UnorderedItems).Select(item => item.Element).Where(IsCurrent);
 
-    public virtual Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key);
+    public Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key);
 
     /// <summary>Whether a further repeatable request may begin.</summary>
     public bool HasRoom(TimeSpan wallClock)

@@ -1,0 +1,71 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.AtomicCommit;
+
+/// <summary>How long a participant remembers ids, and what a client concludes from its reports.</summary>
+public sealed class ReceiptsSpec
+{
+    private static readonly CommitSettings Settings = new();
+    private static readonly RoleAddress Voter = new(Role.Coordinator, "n1");
+
+    private long _serial;
+
+    [Fact]
+    public void A_busy_entity_should_remember_an_id_for_the_whole_retention()
+    {
+        var (entity, moved) = (NewEntity(Settings), NewEntity(Settings));
+        for (var key = 0u; key < Settings.MaxOutcomes + 2000; key++)
+            Assert.Equal(AbortCause.None, Attempt(entity, key, TimeSpan.FromMilliseconds(key)));
+        moved.Recover(entity.CreateCheckpoint());
+
+        Assert.Equal(AbortCause.None, Attempt(moved, uint.MaxValue, Settings.IdRetention));
+        Assert.Equal(AbortCause.Repeated, Attempt(moved, 0, Settings.IdRetention));
+    }
+
+    [Fact]
+    public void A_full_memory_should_refuse_only_new_ids_until_old_ones_expire()
+    {
+        var entity = NewEntity(Settings with { MaxReceiptBytes = 3 * ReceiptOf(0).Size });
+        for (var key = 0u; key < 3; key++)
+            Assert.Equal(AbortCause.None, Attempt(entity, key, TimeSpan.Zero));
+
+        Assert.Equal(AbortCause.Overloaded, Attempt(entity, 3, Settings.IdRetention));
+        Assert.Equal(AbortCause.Repeated, Attempt(entity, 0, Settings.IdRetention));
+        Assert.Equal(AbortCause.None, Attempt(entity, 4, Settings.IdRetention, isRepeatable: false));
+        Assert.Equal(AbortCause.None, Attempt(entity, 3, Settings.IdRetention + TimeSpan.FromTicks(1)));
+    }
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 1)]
+    public void A_report_that_may_precede_the_commit_should_be_fetched_once_more(bool hasExpired, int results)
+    {
+        var execution = new Execution(new RequestTag(1, 0, 0, IsRepeatable: true), TimeSpan.MaxValue, Settings);
+        var none = new ReceiptReport(new ClientId("c1"), 1, Receipt: null);
+        var found = none with { Receipt = ReceiptOf(1) };
+
+        Assert.IsType<Step.Lookup>(execution.OnReceipts(TimeSpan.Zero, [none, found]));
+        var last = execution.OnReceipts(TimeSpan.Zero, [hasExpired ? none : found, found]);
+
+        Assert.Equal(results, Assert.IsType<Step.Committed>(last).Results.Count);
+    }
+
+    private static Receipt ReceiptOf(uint key) => new(key, 0, IsRepeatable: true, TimeSpan.Zero, Result: null, Refusal: null);
+
+    private static ParticipantRole NewEntity(CommitSettings settings) => new("p1", settings, isOneJournal: true);
+
+    /// <summary>Commits an attempt, or returns the cause of the entity's no.</summary>
+    private AbortCause Attempt(ParticipantRole entity, uint key, TimeSpan now, bool isRepeatable = true)
+    {
+        var (id, effects) = (new TransactionId($"t{++_serial}"), new Effects());
+        var attempt = new Transaction(id, _serial, CommitProtocol.TwoPhase, Voter.Node, ["p1"], [], _serial);
+        entity.Receive(now, Voter, new Prepare(attempt, Operation.None, new RequestTag(key, 0, _serial, isRepeatable)), effects);
+        entity.Answer(now, id, Vote.Yes, reason: null, effects);
+        var voted = effects.Items.Select(effect => effect.Message).OfType<Voted>().Single();
+        entity.Receive(now, Voter, new Decide(attempt, voted.Vote == Vote.Yes ? Decision.Commit : Decision.Abort), effects);
+        entity.Receive(now, Voter, new Forget(id), effects);
+        return voted.Detail!.Cause;
+    }
+}
