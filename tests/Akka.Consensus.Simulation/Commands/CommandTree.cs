@@ -8,6 +8,7 @@ using Akka.Consensus.Simulation.Members;
 using Akka.Consensus.Simulation.Registers;
 using Akka.Consensus.Simulation.Together;
 using Akka.Consensus.Simulation.Transactions;
+using Akka.Consensus.Simulation.Transactions.Requests;
 
 namespace Akka.Consensus.Simulation.Commands;
 
@@ -44,6 +45,8 @@ internal static class CommandTree
         root.Add(new SubjectCommands(new RegistersSubject(), output)
             .All("Runs single-decree Paxos, many registers at once, in many seeds; fails on a violation"));
         root.Add(Transactions(output).All("Runs atomic commit in many seeds; fails on a violation"));
+        root.Add(new SubjectCommands(new RequestsSubject(), output)
+            .All("Runs transactions that wait, return results and are repeated, in many seeds; fails on a violation"));
         root.Add(new SubjectCommands(new HostileSubject(), output)
             .All("Runs the log beside malicious clients, in many seeds; fails if a voter stops, or an honest client loses anything"));
         root.Add(new SubjectCommands(new TogetherSubject(), output)

@@ -84,6 +84,9 @@ internal enum Excuse
     /// <summary>AC3, AC6: more transactions have begun than outcomes are remembered.</summary>
     OutcomesExceedTheLimit,
 
+    /// <summary>T2, T3: the first call with an id is older than the retention of ids.</summary>
+    RequestIdHasExpired,
+
     /// <summary>AC3, AC6, P8: another transaction has the same id.</summary>
     TransactionIdIsReused,
 

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Transactions;
@@ -42,6 +43,9 @@ internal sealed class FleetBank : Observer
     public HashSet<NodeId> Lost { get; } = [];
 
     private World World => _cluster.World;
+
+    /// <summary>Whether the transactions are attempts of <c>ExecuteAsync</c>.</summary>
+    private bool HasAttempts => World.RandomSeed % 3 == 0;
 
     /// <summary>Returns when the participants of a few more transactions have stopped, or are about to.</summary>
     public void Interrupt()
@@ -128,7 +132,11 @@ internal sealed class FleetBank : Observer
             var transaction = new Transaction(_id, Number, protocol, taken.Coordinator, [.. idle],
                 protocol == CommitProtocol.PaxosCommit ? [.. taken.Voters] : [], taken.Serial);
             return new RequestTarget(To(taken.Coordinator), new Run(Id, Number, transaction, [.. idle.Select(_ => Operation.None)],
-                Random.Pick([TimeSpan.FromSeconds(0.3), TimeSpan.MaxValue])));
+                Random.Pick([TimeSpan.FromSeconds(0.3), TimeSpan.MaxValue]))
+            {
+                Request = bank.HasAttempts ? new RequestTag((ulong)Number, Digest: 0, Number, IsRepeatable: true) : null,
+                MaxSilence = TimeSpan.FromSeconds(bank.HasAttempts ? 2 : 0),
+            });
         }
 
         protected override void Answered(IReply reply)

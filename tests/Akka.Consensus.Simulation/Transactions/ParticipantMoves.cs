@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions;
@@ -14,13 +15,19 @@ internal sealed class ParticipantMoves(Bank bank, Prng random) : Observer
 
     private readonly List<Former> _formers = [];
 
+    /// <summary>The participants that move.</summary>
+    public IReadOnlyList<string> Names { get; init; } = bank.Plan.ParticipantNames;
+
+    /// <summary>Whether former instances get only lookups. Any other message soon makes them write, which ends them.</summary>
+    public bool DivertsOnlyLookups { get; init; }
+
     private World World => bank.World;
 
     public void Begin() => World.Schedule.After(random.Between(1, 2 * LongestPause), () =>
     {
         if (World.Faults.IsOver)
             return;
-        var host = bank.Participant(random.Pick([.. bank.Plan.ParticipantNames]));
+        var host = bank.Participant(random.Pick(Names));
         if (host is { Core: ParticipantRole core, Disk: { IsIdle: true, HasStrayWrite: false } })
         {
             _formers.Add(new Former(host, core) { Position = host.Disk.Durable.Count });
@@ -34,6 +41,8 @@ internal sealed class ParticipantMoves(Bank bank, Prng random) : Observer
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
+        if (DivertsOnlyLookups && message is not ReceiptQuery)
+            return;
         foreach (var former in _formers.Where(f => f.Host.Address == to && from.Address.Name != Attacker.Name && random.Percent(30)))
             World.Schedule.After(random.Between(1, random.Pick([1000, LongestPause])), () => Resume(former, from.Address, message));
     }
@@ -55,7 +64,7 @@ internal sealed class ParticipantMoves(Bank bank, Prng random) : Observer
         // The ledger belongs to the new instance, which may vote yes.
         void RefuseUnvoted()
         {
-            foreach (var branch in former.Core.Branches.Where(b => b.State == BranchState.Voting).ToList())
+            foreach (var branch in former.Core.Branches.Where(b => b.IsPreparing).ToList())
                 former.Core.Answer(now, branch.Transaction.Id, Vote.No, Ledger.IsTooLow, effects);
         }
     }

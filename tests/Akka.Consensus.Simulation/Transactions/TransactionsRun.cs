@@ -64,7 +64,7 @@ internal sealed class TransactionsRun
     /// Paxos Commit tolerates the loss of some acceptors. It does not tolerate the loss of their state if acceptors that have forgotten a
     /// transaction also stop participating in it. The other protocols tolerate no loss.
     /// </summary>
-    private sealed class Model(Bank bank) : FaultModel(bank.World)
+    internal sealed class Model(Bank bank) : FaultModel(bank.World)
     {
         private readonly TransactionsPlan _plan = bank.Plan;
 

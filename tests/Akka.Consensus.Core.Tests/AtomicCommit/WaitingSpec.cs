@@ -1,0 +1,101 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
+using Akka.Consensus.Simulation;
+using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Transactions;
+using Akka.Consensus.Simulation.Transactions.Requests;
+using Xunit;
+using ShopRequest = Akka.Consensus.Simulation.Transactions.Requests.Request;
+
+namespace Akka.Consensus.Core.Tests.AtomicCommit;
+
+/// <summary>Calls that write the same key, with only scripted faults.</summary>
+public sealed class WaitingSpec
+{
+    public static TheoryData<CommitProtocol> Protocols => [CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit];
+
+    [Theory]
+    [MemberData(nameof(Protocols))]
+    public void A_full_queue_should_refuse_the_newcomer(CommitProtocol protocol)
+    {
+        var shop = Open(protocol, new CommitSettings { MaxQueued = 2 });
+        shop.Resources[0].Host.Disk.NextWriteTakes = Schedule.Second;
+
+        Call[] calls = [Write(shop, "p1"), Write(shop, "p1"), Write(shop, "p1"), Write(shop, "p2", "p1")];
+        Pass(shop, 5);
+
+        Assert.All(calls[..3], call => Assert.IsType<Step.Committed>(call.Outcome));
+        var abort = Assert.IsType<Step.Aborted>(calls[3].Outcome).Abort;
+        Assert.Equal((AbortCause.Overloaded, 1), (abort.Cause, abort.Participant));
+    }
+
+    [Theory]
+    [MemberData(nameof(Protocols))]
+    public void A_commit_should_cost_each_participant_two_rows_however_long_it_waits(CommitProtocol protocol)
+    {
+        var shop = Open(protocol, new CommitSettings());
+        shop.Resources[0].Host.Disk.EachWriteTakes = 200 * Schedule.Millisecond;
+
+        var calls = Enumerable.Range(0, 20).Select(_ => Write(shop, "p1", "p2")).ToList();
+        Pass(shop, 15);
+
+        Assert.All(calls, call => Assert.IsType<Step.Committed>(call.Outcome));
+        Assert.All(shop.Resources, entity => Assert.Equal(2 * calls.Count, entity.Host.Disk.Durable.Count));
+    }
+
+    [Theory]
+    [MemberData(nameof(Protocols))]
+    public void A_call_should_wait_for_a_dead_participant_without_holding_other_keys(CommitProtocol protocol)
+    {
+        var shop = Open(protocol, new CommitSettings());
+        shop.Resources[1].Host.Node.Crash();
+
+        var (blocked, younger) = (Write(shop, "p1", "p2"), Write(shop, "p1"));
+        Pass(shop, 30);
+
+        Assert.IsType<Step.Committed>(younger.Outcome);
+        Assert.Null(blocked.Outcome);
+        Assert.Single(blocked.Attempts);
+
+        shop.Resources[1].Host.Node.Start();
+        Pass(shop, 5);
+
+        Assert.IsType<Step.Committed>(blocked.Outcome);
+    }
+
+    [Theory]
+    [MemberData(nameof(Protocols))]
+    public void A_call_should_commit_although_the_voters_forget_later_transactions_while_it_waits(CommitProtocol protocol)
+    {
+        var shop = Open(protocol, new CommitSettings { MaxOutcomes = 5 });
+        shop.Resources[0].Host.Disk.EachWriteTakes = 200 * Schedule.Millisecond;
+
+        var calls = Enumerable.Range(0, 100).Select(i => Write(shop, i < 10 ? "p1" : "p2")).ToList();
+        Pass(shop, 30);
+
+        Assert.All(calls, call => Assert.IsType<Step.Committed>(call.Outcome));
+    }
+
+    private static Shop Open(CommitProtocol protocol, CommitSettings settings)
+    {
+        var plan = TransactionsPlan.None with { Protocol = protocol, Participants = 2, Settings = settings };
+        var world = new World(seed: 1, plan.Faults, new Trace()) { Oracles = Oracles.AllBut(["AC3"]) };
+        var shop = new Shop(world, new RequestsPlan(plan), new RequestCores());
+        foreach (var node in world.All)
+            node.Start();
+        Pass(shop, 0.3);
+        return shop;
+    }
+
+    private static Call Write(Shop shop, params string[] entities)
+    {
+        var parts = entities.Select(name => (name, new Access("A")));
+        var request = new ShopRequest((ulong)shop.NextNumber(), 0, IsRepeatable: true, [.. parts]);
+        var call = new Call(request, CallKind.Execute, TimeSpan.MaxValue);
+        shop.Begin(shop.Clients[0], call);
+        Pass(shop, 0.05);
+        return call;
+    }
+
+    private static void Pass(Shop shop, double seconds) => shop.Bank.World.Pass((long)(seconds * Schedule.Second));
+}

@@ -1,0 +1,14 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
+
+namespace Akka.Consensus.Simulation.Transactions.Requests;
+
+/// <summary>Creates the cores of a run of requests: the product's own, or in a mutant one with a known bug.</summary>
+internal sealed class RequestCores
+{
+    public Func<string, CommitSettings, bool, ParticipantRole> NewParticipant { get; init; } =
+        (name, settings, isOneJournal) => new ParticipantRole(name, settings, isOneJournal);
+
+    public Func<RequestTag, TimeSpan, CommitSettings, Execution> NewExecution { get; init; } =
+        (request, deadline, settings) => new Execution(request, deadline, settings);
+}

@@ -1,0 +1,105 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Transactions.Requests;
+
+/// <summary>Known bugs in waiting and in the handling of ids.</summary>
+internal static class RequestMutants
+{
+    private static readonly string Ends = Liveness.Rule(RequestOracles.CallsEnd);
+
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        New("no wounds", Ends, (name, settings, isEntity) => new NoWounds(name, settings, isEntity)),
+        New("no wounds from a database", Ends, (name, settings, isEntity) =>
+            isEntity ? new ParticipantRole(name, settings, isEntity) : new NoWounds(name, settings, isEntity)),
+        New("older claims are passed", RequestOracles.OldestFirst, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings, isEntity) { Queue = new Passing() }),
+        New("a retry loses its age", RequestOracles.OldestFirst, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings, isEntity) { Queue = new ByAttempt() }),
+        Holding("keys are free after the vote", _ => false),
+        Holding("read keys are free after the vote", holder => !holder.IsReadOnly),
+        Holding("keys are free after a restart", holder => !holder.HasRecovered),
+        New("a checkpoint loses the receipts", RequestOracles.Once, (name, settings, isEntity) =>
+            new Checkpointing(name, settings, isEntity, kept => kept with { Receipts = [] })),
+        New("a checkpoint loses the ids of undecided attempts", RequestOracles.Once, (name, settings, isEntity) =>
+            new Checkpointing(name, settings, isEntity,
+                kept => kept with { Branches = [.. kept.Branches.Select(branch => branch with { Request = null })] })),
+        New("ids expire by count", RequestOracles.Once, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings, isEntity) { Receipts = new FewReceipts(settings) }),
+        New("attempts of one id run together", RequestOracles.Once, (name, settings, isEntity) => new Unaware(name, settings, isEntity)),
+        New("a lookup overlooks an attempt in doubt", RequestOracles.TrueOutcome, (name, settings, isEntity) =>
+            new Unaware(name, settings, isEntity)),
+        Storing("a lookup is not fenced", change => change is ParticipantStarted ? null : change),
+        Storing("a result is not stored", change => change is Prepared prepared ? prepared with { Result = null } : change),
+        Storing("a refusal's receipt is not stored", change => change is Refused refused ? refused with { Receipt = null } : change),
+        New("the digest is ignored", RequestOracles.TrueOutcome,
+            new RequestCores { NewExecution = (request, deadline, settings) => new AnyDigest(request, deadline, settings) }),
+    ];
+
+    private static Mutant New(string bug, string oracle, RequestCores cores) =>
+        new(bug, request => new RequestsRun(request, cores).Run(request.Seed), Seeds: 500, oracle);
+
+    private static Mutant New(string bug, string oracle, Func<string, CommitSettings, bool, ParticipantRole> participant) =>
+        New(bug, oracle, new RequestCores { NewParticipant = participant });
+
+    private static Mutant Holding(string bug, Predicate<Participant> holds) =>
+        New(bug, RequestOracles.Serializable, (name, settings, isEntity) => new EarlyRelease(name, settings, isEntity, holds));
+
+    private static Mutant Storing(string bug, Func<IEvent, IEvent?> stored) =>
+        New(bug, RequestOracles.TrueOutcome, (name, settings, isEntity) => new LossyStore(name, settings, isEntity, stored));
+
+    private sealed class NoWounds(string name, CommitSettings settings, bool isEntity) : ParticipantRole(name, settings, isEntity)
+    {
+        protected override bool Wounds(Participant waiter, Participant holder) => false;
+    }
+
+    private sealed class Unaware(string name, CommitSettings settings, bool isEntity) : ParticipantRole(name, settings, isEntity)
+    {
+        protected override Participant? AttemptOf(UInt128 key) => null;
+    }
+
+    private sealed class EarlyRelease(string name, CommitSettings settings, bool isEntity, Predicate<Participant> holds)
+        : ParticipantRole(name, settings, isEntity)
+    {
+        protected override bool HoldsKeys(Participant holder) => base.HoldsKeys(holder) && holds(holder);
+    }
+
+    private sealed class Checkpointing(string name, CommitSettings settings, bool isEntity,
+        Func<ParticipantCheckpoint, ParticipantCheckpoint> damage) : ParticipantRole(name, settings, isEntity)
+    {
+        public override ParticipantCheckpoint CreateCheckpoint() => damage(base.CreateCheckpoint());
+    }
+
+    private sealed class LossyStore(string name, CommitSettings settings, bool isEntity, Func<IEvent, IEvent?> stored)
+        : ParticipantRole(name, settings, isEntity)
+    {
+        protected override void Store(IEvent change, Effects effects)
+        {
+            if (stored(change) is { } rest)
+                base.Store(rest, effects);
+        }
+    }
+
+    private sealed class Passing : WaitQueue
+    {
+        public override Claim? FindAhead(Claim claim) => null;
+    }
+
+    private sealed class ByAttempt : WaitQueue
+    {
+        public override bool IsOlder(Participant one, Participant other) => one.Transaction.Nonce < other.Transaction.Nonce;
+    }
+
+    private sealed class FewReceipts(CommitSettings settings) : Receipts(settings)
+    {
+        protected override bool HasExpired(Receipt receipt, TimeSpan wallClock) => Count > 5;
+    }
+
+    private sealed class AnyDigest(RequestTag request, TimeSpan deadline, CommitSettings settings) : Execution(request, deadline, settings)
+    {
+        protected override bool IsOwn(Receipt receipt) => true;
+    }
+}

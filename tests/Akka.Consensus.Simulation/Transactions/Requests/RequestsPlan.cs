@@ -1,0 +1,86 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Transactions.Requests;
+
+/// <summary>The randomly drawn parameters of one run of requests.</summary>
+/// <param name="Commit">The nodes, the protocol, the faults and the limits.</param>
+internal sealed record RequestsPlan(TransactionsPlan Commit)
+{
+    private const long Ms = Schedule.Millisecond;
+
+    /// <summary>How many participants are databases. The others are entities.</summary>
+    public int Databases { get; init; }
+
+    /// <summary>The number of keys of each participant.</summary>
+    public int Keys { get; init; } = 1;
+
+    /// <summary>The percentage of calls that repeat an earlier request.</summary>
+    public int Repeats { get; init; }
+
+    /// <summary>The percentage of new requests that use <c>CommitAsync</c>.</summary>
+    public int PlainCommits { get; init; }
+
+    /// <summary>The percentage of writes that conflict with undecided writes of other keys.</summary>
+    public int Interference { get; init; }
+
+    public bool HasMoves { get; init; }
+
+    public static RequestsPlan Draw(Prng random)
+    {
+        var (faults, nodes) = (FaultPlan.Draw(random), random.Pick([1, 3, 3]));
+        var commit = new TransactionsPlan
+        {
+            Faults = faults with { Rates = random.Percent(15) ? FaultRates.None : faults.Rates.Without(Fault.LeftBroken) },
+            Protocol = random.Pick([CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit]),
+            Nodes = nodes,
+            Failures = nodes / 2,
+            Participants = (int)random.Between(2, 4),
+            AreShared = random.Percent(30),
+            Clients = (int)random.Between(2, 4),
+            Settings = DrawSettings(random),
+            Timeout = TimeSpan.FromMilliseconds(random.Pick([200, 1000, 4000])),
+            ClientRetryInterval = TimeSpan.FromMilliseconds(random.Pick([200, 500])),
+            WorkMax = random.Pick([Ms, 20 * Ms, 100 * Ms]),
+            ThinkMax = random.Pick([50 * Ms, 200 * Ms, 500 * Ms]),
+            Refusals = random.Pick([0, 10, 30]),
+            ReadOnlyParticipants = random.Pick([10, 50, 80]),
+            Questions = random.Pick([10, 50]),
+            Reuses = random.Pick([0, 0, 10]),
+        };
+        return new RequestsPlan(commit)
+        {
+            Databases = random.Pick([0, 0, 0, 1, 2]),
+            Keys = random.Pick([1, 2, 4, 8]),
+            Repeats = random.Pick([10, 30, 60]),
+            PlainCommits = random.Pick([0, 0, 20]),
+            Interference = random.Pick([0, 0, 30]),
+            HasMoves = random.Percent(50),
+        };
+    }
+
+    public IEnumerable<string> Describe() =>
+    [
+        .. Commit.Faults.Describe(),
+        $"{Commit.Protocol}: {Commit.Nodes} nodes, {Commit.Clients} clients, {Commit.Participants} participants with {Keys} keys each; "
+            + $"{Databases} are databases{(HasMoves ? ", and the others move" : "")}",
+        $"{Repeats} % repeats, {Commit.Reuses} % reused ids, {PlainCommits} % plain commits, {Interference} % of writes interfere",
+        $"{Commit.Settings.MaxQueued} may wait; ids stay for {Commit.Settings.IdRetention} in {Commit.Settings.MaxReceiptBytes} bytes; "
+            + $"{Commit.Settings.MaxOutcomes} outcomes are remembered",
+    ];
+
+    private static CommitSettings DrawSettings(Prng random)
+    {
+        var usual = new CommitSettings();
+        return usual with
+        {
+            RetryInterval = TimeSpan.FromMilliseconds(random.Pick([100, 250])),
+            MaxVoteAge = TimeSpan.FromSeconds(random.Pick([2, 10])),
+            MaxOutcomes = random.Percent(20) ? (int)random.Between(5, 50) : usual.MaxOutcomes,
+            MaxQueued = random.Percent(20) ? (int)random.Between(1, 4) : usual.MaxQueued,
+            IdRetention = random.Percent(30) ? TimeSpan.FromSeconds(random.Between(1, 4)) : usual.IdRetention,
+            MaxReceiptBytes = random.Percent(20) ? random.Between(200, 2000) : usual.MaxReceiptBytes,
+            MinReceiptBytes = random.Pick([0, 300]),
+        };
+    }
+}

@@ -1,0 +1,43 @@
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Transactions.Requests;
+
+/// <summary>Branches that runs of requests should reach.</summary>
+internal enum RequestProbe
+{
+    CommittedAtOnce,
+    CommittedAfterARetry,
+    RepeatGotTheFirstResults,
+    ReusedIdWasRejected,
+    Refused,
+    Overloaded,
+    TimedOut,
+    NotFound,
+    Forgotten,
+    InDoubt,
+    KeyWasHeld,
+    WriterMetReaders,
+    WaitedInADatabase,
+    Wounded,
+}
+
+/// <summary><c>ExecuteAsync</c>. The bank's checkers run too, but their mutants are in <see cref="TransactionsSubject"/>.</summary>
+internal sealed class RequestsSubject : Subject
+{
+    public override string Name => "requests";
+
+    public override string Unit => "calls ended";
+
+    public override IReadOnlyList<Enum> Probes { get; } =
+        [TransactionProbe.FormerInstanceResumed, .. Enum.GetValues<RequestProbe>().Cast<Enum>()];
+
+    public override IReadOnlyList<string> Oracles { get; } =
+    [
+        RequestOracles.Serializable, RequestOracles.Once, RequestOracles.TrueOutcome, RequestOracles.OldestFirst,
+        Liveness.Rule(RequestOracles.CallsEnd),
+    ];
+
+    public override IReadOnlyList<Mutant> Mutants => RequestMutants.All;
+
+    public override RunResult Run(RunRequest request) => new RequestsRun(request, new RequestCores()).Run(request.Seed);
+}

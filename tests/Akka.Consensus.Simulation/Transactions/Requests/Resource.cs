@@ -1,0 +1,43 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Transactions.Requests;
+
+/// <summary>The application at one participant: keys that remember their writers.</summary>
+internal abstract class Resource(RoleHost host, Prng random) : Observer
+{
+    public RoleHost Host => host;
+
+    /// <summary>The committed writes, in order.</summary>
+    public List<(string Key, TransactionId Writer)> Writes { get; } = [];
+
+    protected Prng Random => random;
+
+    protected World World => host.Node.World;
+
+    public sealed override void Recovered(RoleHost role)
+    {
+        if (role == host)
+            Recover((ParticipantRole)role.Core!);
+    }
+
+    public sealed override void OnOutcome(RoleHost role, IOutcome outcome)
+    {
+        if (role == host && outcome is PrepareBranch prepare)
+            Prepare(prepare.Transaction.Id, Access.Of(prepare.Operation));
+        else if (role == host && outcome is FinishBranch finish)
+            Finish(finish.Transaction.Id, finish.Decision);
+    }
+
+    protected abstract void Recover(ParticipantRole core);
+
+    protected abstract void Prepare(TransactionId id, Access access);
+
+    protected abstract void Finish(TransactionId id, Decision decision);
+
+    protected Operation Read(TransactionId id, Access access) =>
+        Access.Result(id, access.Keys.Select(key => Writes.Count(write => write.Key == key)));
+
+    protected void Write(TransactionId id, Access access) => Writes.AddRange(access.Written.Select(key => (key, id)));
+}

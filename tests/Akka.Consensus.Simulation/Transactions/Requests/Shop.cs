@@ -1,0 +1,51 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Transactions.Requests;
+
+/// <summary>The system under test for requests: the voters and checkers of a bank, with entities, databases and callers.</summary>
+internal sealed class Shop
+{
+    private long _numbers;
+
+    public Shop(World world, RequestsPlan plan, RequestCores cores)
+    {
+        var commit = plan.Commit;
+        Random = new Prng(world.RandomSeed, RandomStream.Applications);
+        Bank = new Bank(world, commit with { Participants = 0, Clients = 0, IsOneJournal = true }, TransactionCores.Correct);
+        Oracles = new RequestOracles(Bank);
+        foreach (var (index, name) in commit.ParticipantNames.Index())
+        {
+            var isEntity = index >= plan.Databases;
+            var host = Bank.Group.Add(commit.AreShared ? world.Nodes[index % commit.Nodes] : world.AddNode(name),
+                new RoleAddress(Role.Participant, name), () => cores.NewParticipant(name, commit.Settings, isEntity), _ => { });
+            Resources.Add(isEntity ? new Entity(host, Random, plan.Interference) : new Database(host, Random, commit.WorkMax));
+            Bank.Group.Observers.AddFacts(Resources[^1]);
+        }
+
+        Bank.Group.Observers.AddFacts(Oracles);
+        foreach (var id in Enumerable.Range(1, commit.Clients).Select(i => new ClientId($"c{i}")))
+            Clients.Add(Bank.Group.Add(world.AddClient(id.Value), RoleAddress.Client(id), () => new Caller(this, id, cores), _ => { }));
+    }
+
+    public Bank Bank { get; }
+
+    public Prng Random { get; }
+
+    public RequestOracles Oracles { get; }
+
+    public List<Resource> Resources { get; } = [];
+
+    public List<RoleHost> Clients { get; } = [];
+
+    public IEnumerable<Call> Pending => Clients.SelectMany(client => (client.Core as Caller)?.Pending ?? []);
+
+    public long NextNumber() => ++_numbers;
+
+    /// <summary>Does nothing while the client is down or paused.</summary>
+    public void Begin(RoleHost client, Call call) => client.Call<Caller>((caller, now, effects) =>
+    {
+        Oracles.Began(call);
+        caller.Begin(now, call, effects);
+    });
+}
