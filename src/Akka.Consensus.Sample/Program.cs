@@ -11,6 +11,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationO
     Args = args,
     ContentRootPath = AppContext.BaseDirectory,
 });
+string database = builder.Configuration.GetConnectionString("Shop")!;
 builder.Services.AddHealthChecks();
 builder.Services.AddStaff();
 builder.Services.AddReplicatedLocks();
@@ -19,8 +20,9 @@ builder.Services.AddAkka("shop", akka => akka
     .WithRemoting(builder.Configuration.GetSection("Remote").Get<RemoteOptions>()!)
     .WithClustering(builder.Configuration.GetSection("Cluster").Get<ClusterOptions>())
     .WithConsensus(builder.Configuration.GetSection("Consensus"))
+    .WithSqliteJournal(database)
     .WithShop());
-builder.Services.AddShop(await Stock.OpenAsync(builder.Configuration.GetConnectionString("Shop")!));
+builder.Services.AddShop(await Stock.OpenAsync(database));
 
 WebApplication app = builder.Build();
 app.MapHealthChecks("/ready");
@@ -39,6 +41,11 @@ app.MapPost("/articles/{article:alpha:maxlength(100)}/sales", async (string arti
 });
 app.MapPost("/tickets", (IRequiredActor<Tickets> tickets) => AskAsync(tickets.ActorRef, "next"));
 app.MapPost("/carts/{customer:alpha}", (string customer, IRequiredActor<Cart> carts) => AskAsync(carts.ActorRef, customer));
+app.MapPost("/deliveries", (Goods goods, Orders orders, HttpContext http) => orders.DeliverAsync(goods, http));
+app.MapPost("/customers/{customer:alpha:maxlength(50)}/deposits",
+    (string customer, Deposit deposit, Orders orders, HttpContext http) => orders.DepositAsync(customer, deposit, http));
+app.MapPost("/customers/{customer:alpha:maxlength(50)}/orders",
+    (string customer, Goods goods, Orders orders, HttpContext http) => orders.PlaceAsync(customer, goods, http));
 await app.RunAsync();
 
 // Akka may drop a message while a singleton or a shard moves. These requests are not idempotent, so the caller decides about a retry.
