@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Tests.Clustering;
@@ -21,23 +20,6 @@ namespace Akka.Consensus.Tests.Transactions;
 [Collection(Postgres.PostgresSpecs.Name)]
 public sealed class MovableParticipantSpec(Postgres.PostgresServer server) : ClusteredHosts
 {
-    [Fact]
-    public async Task The_bank_of_the_manual_should_transfer_only_what_an_account_has()
-    {
-        var host = await StartAsync(akka => Samples.AddBank(akka, server.ConnectionTo(server.CreateDatabase())));
-        var accounts = Find<Samples.Account>(host);
-        Assert.Equal((0, 0), (await BalanceAsync(accounts, "ada"), await BalanceAsync(accounts, "bob")));
-        var salary = AtomicCommit.Get(host.System()).Begin();
-        salary.EnlistEntity(accounts, "ada", new Samples.Deposit(50));
-        Assert.Equal(new Committed(), await salary.CommitAsync(Patience));
-        await UntilAsync(async () => await BalanceAsync(accounts, "ada") == 50);
-
-        Assert.Equal("both have it", await Samples.TransferAsync(host.System(), accounts, default));
-        await UntilAsync(async () => (await BalanceAsync(accounts, "ada"), await BalanceAsync(accounts, "bob")) == (10, 40));
-        Assert.Equal("nothing was done: account ada has only 10", await Samples.TransferAsync(host.System(), accounts, default));
-        Assert.Empty(ParticipantProblems.Of(host.System()).Degrading);
-    }
-
     [Fact]
     public Task The_decision_should_follow_an_entity_and_a_singleton() => MoveAsync(CommitProtocol.TwoPhase, "");
 

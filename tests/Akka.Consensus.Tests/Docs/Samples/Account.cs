@@ -8,23 +8,33 @@ namespace Manual;
 internal static partial class Samples
 {
     // sample begin
-    public sealed record Deposit(long Amount);
+    public interface IBankData;
+    public sealed record Deposit(long Amount) : IBankData;
+    public sealed record GetBalance : IBankData;
+    public sealed record Balance(long Amount) : IBankData;
 
-    public sealed class Account(string number) : TransactionalActor<long>(initial: 0)
+    public sealed class Account(string number) : TransactionalActor<Balance>(new Balance(0))
     {
         public override string PersistenceId => $"account-{number}";
 
         protected override IEnumerable<string> KeysOf(object operation) => [number];        // held from the vote until the decision
 
-        protected override Vote Check(long balance, object operation, out string? reason)
+        protected override Vote Check(Balance state, object operation, out string? reason)
         {
-            reason = balance + ((Deposit)operation).Amount < 0 ? $"account {number} has only {balance}" : null;
-            return reason is null ? Vote.Yes : Vote.No;
+            reason = null;
+            if (operation is GetBalance)
+                return Vote.ReadOnly;
+            if (Apply(state, operation).Amount >= 0)
+                return Vote.Yes;
+            reason = $"account {number} has only {state.Amount}";
+            return Vote.No;
         }
 
-        protected override long Apply(long balance, object operation) => balance + ((Deposit)operation).Amount;
+        protected override Balance Apply(Balance state, object operation) => new(state.Amount + ((Deposit)operation).Amount);
 
-        protected override void OnMessage(object message) => Sender.Tell(State);
+        protected override object ResultOf(Balance state, object operation) => state;       // the state after the operation
+
+        protected override void OnMessage(object message) => Sender.Tell(State.Amount);     // outside transactions
     }
     // sample end
 }

@@ -25,7 +25,7 @@ public sealed class AccountSample
         IAtomicTransaction deposit = AtomicCommit.Get(system).Begin();
         deposit.Enlist(ada, new Deposit(amount));
 
-        Assert.IsType(outcome, await deposit.CommitAsync(TimeSpan.FromMinutes(1)));
+        Assert.IsType(outcome, await deposit.ExecuteAsync(TimeSpan.FromMinutes(1)));
         Assert.Equal(balance, await ada.Ask<long>("balance", TimeSpan.FromMinutes(1)));
     }
     // sample end

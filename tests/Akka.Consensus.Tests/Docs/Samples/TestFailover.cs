@@ -32,24 +32,24 @@ public sealed class BankFailoverSpec(ITestOutputHelper output) : ConsensusSpec(o
     [Fact]
     public async Task No_committed_money_is_lost_with_a_node()
     {
-        await CommitAsync(Roles[0], ("ada", 100));
-        await CommitAsync(Roles[0], ("ada", -40), ("bob", 40));
+        await DepositAsync(Roles[0], ("ada", 100));
+        await DepositAsync(Roles[0], ("ada", -40), ("bob", 40));
         RoleName host = Cluster.RoleOf((await AskAsync<ActorIdentity>(Roles[0], "ada", new Identify(1))).Subject);
         RoleName survivor = Roles.First(role => role != host);
 
         await Conductor.ExitAsync(host);
 
-        await CommitAsync(survivor, ("ada", -10), ("bob", 10));         // waits until the accounts have moved
+        await DepositAsync(survivor, ("ada", -10), ("bob", 10));        // waits until the accounts have moved
         Assert.Equal(50, await AskAsync<long>(survivor, "ada", "balance"));
         Assert.Equal(50, await AskAsync<long>(survivor, "bob", "balance"));
     }
 
-    private async Task CommitAsync(RoleName node, params (string Account, long Amount)[] deposits)
+    private async Task DepositAsync(RoleName node, params (string Account, long Amount)[] deposits)
     {
         IAtomicTransaction transaction = AtomicCommit.Get(Cluster[node].System).Begin();
         foreach (var (account, amount) in deposits)
             transaction.EnlistEntity(Accounts(node), account, new Deposit(amount));
-        Assert.Equal(new Committed(), await transaction.CommitAsync(Timeout));
+        Assert.IsType<Committed>(await transaction.ExecuteAsync(Timeout));
     }
 
     private Task<T> AskAsync<T>(RoleName node, string account, object message) =>

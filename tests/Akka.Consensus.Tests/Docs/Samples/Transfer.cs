@@ -1,29 +1,28 @@
 // Packages: Akka.Consensus
 using Akka.Actor;
-using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
+using Akka.Hosting;
 
 namespace Manual;
 
 internal static partial class Samples
 {
-    public static async Task<string> TransferAsync(ActorSystem system, IActorRef accounts, CancellationToken cancellationToken)
+    public static async Task<string> TransferAsync(ActorSystem system, string requestId, CancellationToken cancellationToken)
     {
         // sample begin
-        IAtomicTransaction transfer = AtomicCommit.Get(system).Begin(new() { Protocol = CommitProtocol.PaxosCommit });
+        IActorRef accounts = await ActorRegistry.For(system).GetAsync<Account>(cancellationToken);
+        IAtomicTransaction transfer = AtomicCommit.Get(system).Begin(new() { Id = requestId });     // takes effect once for this id
         transfer.EnlistEntity(accounts, "ada", new Deposit(-40));
         transfer.EnlistEntity(accounts, "bob", new Deposit(40));
 
-        TransactionOutcome outcome = await transfer.CommitAsync(TimeSpan.FromSeconds(5), cancellationToken);
-        string said = outcome switch
+        string answer = await transfer.ExecuteAsync(TimeSpan.FromSeconds(30), cancellationToken) switch
         {
-            Committed => "both have it",
-            Aborted aborted => $"nothing was done: {aborted.Reason}",
-            InDoubt inDoubt => $"nobody has said yet: ask again with ResolveAsync about {inDoubt.Id}",
-            Forgotten => "asked too late: nobody remembers whether it was done",
-            _ => throw new InvalidOperationException(),
+            Committed done => done.HasResults() ? $"ada has {done.ResultOf<Balance>(0).Amount} left" : "transferred",
+            Aborted { Kind: AbortKind.Refused } refused => $"refused: {refused.Reason}",
+            Aborted aborted => $"not transferred ({aborted.Kind}): repeat it with the same id",
+            _ => "not known: repeat it with the same id",
         };
         // sample end
-        return said;
+        return answer;
     }
 }
