@@ -25,8 +25,8 @@ public sealed record TestClusterOptions
 
     /// <summary>
     /// The application's set-up of Akka, called at each start of a node. The cluster sets the address, the seed nodes, the voters and the
-    /// directory. It downs no node, unless this sets a downing provider. The nodes share a journal and a snapshot store for the
-    /// application's persistent actors, unless this configures a journal.
+    /// directory. It downs no node, unless this sets a downing provider. Sharded entities and singletons that are participants of
+    /// transactions share one journal, unless this configures a journal.
     /// </summary>
     public Action<RoleName, AkkaConfigurationBuilder>? ConfigureAkka { get; init; }
 

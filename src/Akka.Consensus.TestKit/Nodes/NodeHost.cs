@@ -31,13 +31,13 @@ internal static class NodeHost
         builder.Services.AddSingleton<IHostLifetime, NoSignals>().AddReplicatedLocks().AddAkka(options.SystemName, akka =>
         {
             akka.StartActors((system, _) => prepare(system));
+            group.Persistence.AddTo(akka);
 
             // Twice, because the application's calls may need these settings, and may replace them or the roles.
             Place(akka.WithActorRefProvider(ProviderSelection.Cluster.Instance), group, options, index);
             akka.AddHocon(Defaults, HoconAddMode.Prepend).ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory());
             options.ConfigureAkka?.Invoke(role, akka);
             Place(akka, group, options, index);
-            group.Persistence.AddTo(akka);
             akka.AddHocon($"akka.cluster.seed-nodes = [{(joins ? group.SeedsWithout(index) : group.Seeds)}]", HoconAddMode.Prepend);
         });
         options.ConfigureServices?.Invoke(role, builder.Services);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Configuration;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Akka.Persistence;
 
@@ -20,18 +21,29 @@ internal sealed class SharedPersistence : Setup
 
     public static SharedPersistence Of(ActorSystem system) => system.Settings.Setup.Get<SharedPersistence>().Value;
 
-    /// <summary>Call this after the application's set-up, whose plugins have priority.</summary>
-    public void AddTo(AkkaConfigurationBuilder akka)
-    {
-        var own = akka.Configuration.GetOrElse(Config.Empty);
-        akka.AddSetup(this).AddHocon($"""
-            {Journal}.test-cluster.class = "{typeof(SharedJournal).AssemblyQualifiedName}"
-            {Store}.test-cluster.class = "{typeof(SharedSnapshotStore).AssemblyQualifiedName}"
-            """, HoconAddMode.Append);
+    /// <summary>Call this before the application's set-up, which may start participants.</summary>
+    public void AddTo(AkkaConfigurationBuilder akka) => akka.AddSetup(this).AddHocon($"""
+        {Journal}.test-cluster.class = "{typeof(SharedJournal).AssemblyQualifiedName}"
+        {Store}.test-cluster.class = "{typeof(SharedSnapshotStore).AssemblyQualifiedName}"
+        """, HoconAddMode.Append).StartActors((system, _) =>
+        {
+            // Unlike the system's configuration, this one lacks Akka's defaults.
+            var own = akka.Configuration.Value;
+#pragma warning disable CS0618 // Akka 1.5 has no other hook between an actor's constructor and its recovery.
+            if (!own.HasPath($"{Journal}.plugin") && !own.HasPath($"{Journal}.inmem"))
+                ((ExtendedActorSystem)system).ActorPipelineResolver.Register(new JournalOfMovableParticipants());
+        });
 
-        // The application's journal may outlive the cluster, so its events must not be deleted in exchange for snapshots in memory.
-        if (!own.HasPath($"{Journal}.plugin") && !own.HasPath($"{Journal}.inmem"))
-            akka.AddHocon($"{Journal}.plugin = {Journal}.test-cluster\n{Store}.plugin = {Store}.test-cluster", HoconAddMode.Append);
+    /// <summary>These actors lose commits without a shared journal. A test of any other actor may rely on Akka's in-memory one.</summary>
+    private sealed class JournalOfMovableParticipants : ActorProducerPluginBase<ParticipantActor>
+#pragma warning restore CS0618
+    {
+        public override void AfterIncarnated(ParticipantActor actor, IActorContext context)
+        {
+            // The setter is protected.
+            if (string.IsNullOrEmpty(actor.JournalPluginId) && MovableParticipants.NameOf(context.Self) is not null)
+                typeof(Eventsourced).GetProperty(nameof(Eventsourced.JournalPluginId))!.SetValue(actor, $"{Journal}.test-cluster");
+        }
     }
 }
 
