@@ -13,6 +13,7 @@ namespace Akka.Consensus.Chaos;
 [JsonDerivedType(typeof(BulkReceived), "bulk")]
 [JsonDerivedType(typeof(SessionLost), "lost")]
 [JsonDerivedType(typeof(View), "view")]
+[JsonDerivedType(typeof(Requested), "requested")]
 [JsonDerivedType(typeof(Transferred), "transferred")]
 [JsonDerivedType(typeof(Audited), "audited")]
 [JsonDerivedType(typeof(Locked), "locked")]
@@ -47,8 +48,11 @@ internal sealed record BulkReceived : Record;
 /// <summary>This member has acquired a lock. The leader is the one at the time of the request.</summary>
 internal sealed record Locked(string Name, string? Leader) : Record;
 
-/// <summary>A caller has learned the outcome of a transfer.</summary>
-internal sealed record Transferred(Guid Id, string Outcome, double BegunAt) : Record;
+/// <summary>A caller is about to submit a transfer that changes these accounts. Other calls may repeat the transfer.</summary>
+internal sealed record Requested(Guid Call, Guid Transfer, string[] Writes) : Record;
+
+/// <summary>A caller has learned the outcome of a transfer, and how many entries each account had before it.</summary>
+internal sealed record Transferred(Guid Call, string Outcome, double BegunAt, Dictionary<string, int> Versions) : Record;
 
 /// <summary>All transfers of this member have ended, and it has read the accounts, on request also the dormant ones.</summary>
 internal sealed record Audited(Application.Statement[] Accounts, Application.Statement[]? Dormant) : Record;

@@ -7,7 +7,7 @@ using Akka.Persistence;
 namespace Akka.Consensus.Chaos.Application;
 
 /// <summary>An account of the <see cref="Bank"/>.</summary>
-internal class Account(string number) : TransactionalActor<Statement>(new Statement(Bank.Initial, []))
+internal class Account(string number) : TransactionalActor<Statement>(new Statement(number, Bank.Initial, []))
 {
     /// <summary>Its recipient stops between its vote and the decision.</summary>
     public const long PassivatingAmount = 7;
@@ -24,11 +24,14 @@ internal class Account(string number) : TransactionalActor<Statement>(new Statem
         if (amount == PassivatingAmount)
             Context.Parent.Tell(new Passivate(PoisonPill.Instance));
         reason = state.Balance + amount < 0 ? "The balance is too low." : null;
-        return reason is null ? Vote.Yes : Vote.No;
+        return reason is not null ? Vote.No : amount == 0 ? Vote.ReadOnly : Vote.Yes;
     }
 
     protected override Statement Apply(Statement state, object operation) =>
-        new(state.Balance + ((Deposit)operation).Amount, [.. state.Applied, ((Deposit)operation).Transfer]);
+        new(number, state.Balance + ((Deposit)operation).Amount, [.. state.Applied, ((Deposit)operation).Transfer]);
+
+    protected override object ResultOf(Statement state, object operation) =>
+        state.Applied.Length - (((Deposit)operation).Amount == 0 ? 0 : 1);
 
     protected override void OnMessage(object message) => Sender.Tell(Statement);
 }

@@ -8,12 +8,14 @@ using Npgsql;
 
 namespace Akka.Consensus.Chaos.Application;
 
+/// <summary>An amount of zero only reads the account.</summary>
 internal sealed record Deposit(Guid Transfer, long Amount);
 
+/// <param name="Number">The account.</param>
 /// <param name="Balance">The account's balance.</param>
 /// <param name="Applied">The transfers that have changed it.</param>
 /// <param name="IsHeld">Whether a transfer is in doubt.</param>
-internal sealed record Statement(long Balance, Guid[] Applied, bool IsHeld = false);
+internal sealed record Statement(string Number, long Balance, Guid[] Applied, bool IsHeld = false);
 
 /// <summary>Sharded accounts with their journal in PostgreSQL, and the callers that move money between them.</summary>
 internal sealed class Bank(ActorSystem system)
@@ -27,6 +29,13 @@ internal sealed class Bank(ActorSystem system)
     private readonly IActorRef _region = ActorRegistry.For(system).Get<Account>();
     private Task _background = Task.CompletedTask;
     private volatile bool _isClosed;
+
+    private enum Submission
+    {
+        Commit,
+        Execute,
+        ExecuteWithId,
+    }
 
     public static void AddTo(AkkaConfigurationBuilder akka)
     {
@@ -49,12 +58,14 @@ internal sealed class Bank(ActorSystem system)
         _isClosed = false;
         _background = Task.WhenAll(protocols.SelectMany(protocol => new[]
         {
-            RepeatAsync(TimeSpan.FromSeconds(0.5),
-                () => TransferAsync(protocol, Accounts, Random.Shared.Next(10) == 0 ? Account.PassivatingAmount : 1)),
+            RepeatAsync(TimeSpan.FromSeconds(1), () => Task.WhenAll(
+                SubmitAsync(protocol, Transfer.Draw(Random.Shared), Submission.Commit),
+                SubmitAsync(protocol, Transfer.Draw(Random.Shared), Submission.Execute),
+                SubmitAsync(protocol, Transfer.DrawShared(), Submission.ExecuteWithId))),
 
-            // One in three is an overdraft, so that its recipient misses an abort.
-            RepeatAsync(DormantAccount.StopsAfter,
-                () => TransferAsync(protocol, NewDormant(), NewDormant(), Random.Shared.Next(3) == 0 ? 2 * Initial : 1)),
+            // One in three is an overdraft, so that its recipient misses an abort. A lookup of ExecuteAsync would wake the accounts.
+            RepeatAsync(DormantAccount.StopsAfter, () => SubmitAsync(protocol,
+                Transfer.Between(NewDormant(), NewDormant(), Random.Shared.Next(3) == 0 ? 2 * Initial : 1), Submission.Commit)),
         }));
 
         static string NewDormant() => $"{DormantAccount.Prefix}{Guid.NewGuid():N}";
@@ -73,7 +84,11 @@ internal sealed class Bank(ActorSystem system)
         Task.WhenAll(Enumerable.Range(0, callers).Select(async _ =>
         {
             while (Record.Now < until)
-                await TransferAsync(protocol, accounts, amount: 1);
+            {
+                var from = Random.Shared.Next(accounts);
+                var to = (from + Random.Shared.Next(1, accounts)) % accounts;
+                await SubmitAsync(protocol, Transfer.Between($"{from}", $"{to}", amount: 1), Submission.Execute);
+            }
         }));
 
     private static Props PropsOf(string id) =>
@@ -101,29 +116,31 @@ internal sealed class Bank(ActorSystem system)
         }
     }
 
-    private Task TransferAsync(CommitProtocol protocol, int accounts, long amount)
+    private async Task SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how)
     {
-        var from = Random.Shared.Next(accounts);
-        return TransferAsync(protocol, $"{from}", $"{(from + Random.Shared.Next(1, accounts)) % accounts}", amount);
-    }
-
-    private async Task TransferAsync(CommitProtocol protocol, string from, string to, long amount)
-    {
-        var (id, begunAt) = (Guid.NewGuid(), Record.Now);
         var transactions = AtomicCommit.Get(system);
-        var transfer = transactions.Begin(new TransactionOptions { Protocol = protocol, Id = $"{id}" });
-        transfer.EnlistEntity(_region, from, new Deposit(id, -amount));
-        transfer.EnlistEntity(_region, to, new Deposit(id, amount));
+        var id = how == Submission.Execute ? null : $"{transfer.Id}";
+        var transaction = transactions.Begin(new TransactionOptions { Protocol = protocol, Id = id });
+        foreach (var (account, amount) in transfer.Parts)
+            transaction.EnlistEntity(_region, account, new Deposit(transfer.Id, amount));
+        var requested = new Requested(Guid.NewGuid(), transfer.Id, [.. transfer.Parts.Where(p => p.Amount != 0).Select(p => p.Account)]);
+        requested.Write();
         try
         {
-            var outcome = await transfer.CommitAsync(Patience);
+            var outcome = await (how == Submission.Commit ? transaction.CommitAsync(Patience) : transaction.ExecuteAsync(Patience));
             while (outcome is InDoubt inDoubt)
                 outcome = await transactions.ResolveAsync(inDoubt, Patience);
-            new Transferred(id, outcome.GetType().Name, begunAt).Write();
+            var versions = outcome is Committed commit && commit.HasResults()
+                ? transfer.Parts.Index().ToDictionary(part => part.Item.Account, part => commit.ResultOf<int>(part.Index))
+                : [];
+            var isConflict = how != Submission.Commit && outcome is Aborted { Kind: AbortKind.Conflict };
+            new Transferred(requested.Call, isConflict ? "a conflict" : outcome.GetType().Name, requested.At, versions).Write();
         }
         catch (ConsensusUnavailableException)
         {
-            new Transferred(id, nameof(Aborted), begunAt).Write();
+            // The exception says nothing about other calls with the id.
+            if (how != Submission.ExecuteWithId)
+                new Transferred(requested.Call, nameof(Aborted), requested.At, []).Write();
         }
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Consensus.Chaos.Application;
+using Akka.Consensus.Checkers.Transactions;
 using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Chaos.Driver;
@@ -24,6 +25,8 @@ internal static class BankAudit
     public static async Task MeasureAsync(Run run)
     {
         const double Seconds = 8;
+        await Faults.Seconds(Seconds);
+        await LoadAsync("PaxosCommit", 16, Bank.Accounts, Seconds); // beside the random transactions, for the audit
         await CheckAsync(run);
         await LoadAsync("PaxosCommit", 64, 10 * Bank.Accounts, 5 * Seconds);
         foreach (var (callers, accounts) in new[] { (64, 10 * Bank.Accounts), (64, Bank.Accounts), (1, Bank.Accounts) })
@@ -58,7 +61,7 @@ internal static class BankAudit
                 members[0].Command("audit all");
             await Faults.Seconds(4);
             if (members[0].Recorded<Audited>().LastOrDefault(audit => audit.At > since) is { Dormant: { } dormant } last)
-                violations = [.. Judge(last.Accounts, dormant, TransfersOf(run))];
+                violations = [.. Judge(last.Accounts, dormant, TransfersOf(run), HistoryOf(run))];
         }
 
         run.Report(violations);
@@ -67,7 +70,15 @@ internal static class BankAudit
 
     private static List<Transferred> TransfersOf(Run run) => [.. run.Deployment.Processes.SelectMany(p => p.Recorded<Transferred>())];
 
-    private static IEnumerable<string> Judge(Statement[] active, Statement[] dormant, List<Transferred> transfers)
+    private static List<TransactionCall> HistoryOf(Run run) =>
+    [
+        .. run.Deployment.Processes.SelectMany(p => p.Recorded<Requested>()).LeftJoin(TransfersOf(run), call => call.Call, end => end.Call,
+            (call, end) => new TransactionCall($"{call.Transfer}", call.At, end?.At ?? double.PositiveInfinity,
+                end?.Outcome switch { nameof(Committed) => true, nameof(Aborted) => false, _ => null }, call.Writes, end?.Versions ?? [])),
+    ];
+
+    private static IEnumerable<string> Judge(Statement[] active, Statement[] dormant, List<Transferred> transfers,
+        List<TransactionCall> history)
     {
         Statement[] accounts = [.. active, .. dormant];
         if (accounts.Sum(account => account.Balance - Bank.Initial) is var change and not 0)
@@ -78,12 +89,12 @@ internal static class BankAudit
             yield return $"{neglected} of {dormant.Length} dormant accounts stay in doubt.";
         if (dormant.All(account => account.Applied.Length == 0))
             yield return "No transfer of a dormant account was applied.";
-        if (!transfers.Exists(transfer => transfer.Outcome == nameof(Committed)))
-            yield return "No transfer was committed.";
-        var applied = accounts.SelectMany(account => account.Applied).CountBy(id => id).ToDictionary();
-        foreach (var (id, count) in applied.Where(transfer => transfer.Value != 2))
-            yield return $"Transfer {id} has {count} entries instead of two.";
-        foreach (var wrong in transfers.Where(t => t.Outcome != (applied.ContainsKey(t.Id) ? nameof(Committed) : nameof(Aborted))))
-            yield return $"Transfer {wrong.Id} was reported as {wrong.Outcome}, and has {applied.GetValueOrDefault(wrong.Id)} entries.";
+        if (!history.Where(call => call.Reads.Count > 0).CountBy(call => call.Id).Any(calls => calls.Value > 1))
+            yield return "No repeated transfer has returned its results.";
+        foreach (var wrong in transfers.Where(transfer => transfer.Outcome is not (nameof(Committed) or nameof(Aborted))))
+            yield return $"Call {wrong.Call} was reported as {wrong.Outcome}.";
+        var writers = accounts.SelectMany(account => account.Applied, (account, id) => (account.Number, Id: $"{id}"));
+        foreach (var anomaly in StrictSerializability.FindAnomalies(history, writers.ToLookup(entry => entry.Number, entry => entry.Id)))
+            yield return anomaly;
     }
 }
