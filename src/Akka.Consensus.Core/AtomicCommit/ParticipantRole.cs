@@ -214,11 +214,16 @@ internal partial class ParticipantRole : IRole
         var transaction = decide.Transaction;
         if (from.Role != Role.Coordinator && _left.Find(transaction.Id, transaction.Nonce) is not null)
             return;
+
+        // While an attempt was waiting here, another instance may have voted for it.
+        var overtaken = decide.Decision == Decision.Commit && BranchOf(transaction) is { Claim.IsRunning: false } queued ? queued : null;
+        if (overtaken is not null)
+            Drop(overtaken);
         if (BranchOf(transaction) is not { } branch)
         {
             // This participant was not asked to prepare, voted no or read-only, or has forgotten the transaction.
             branch = NewBranch(transaction, Operation.None);
-            if (IsNew(transaction))
+            if (overtaken is not null || IsNew(transaction))
                 OnDecisionWithoutVote(decide, effects);
             branch.State = BranchState.Done;
         }

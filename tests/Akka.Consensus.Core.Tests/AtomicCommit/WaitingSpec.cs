@@ -76,6 +76,23 @@ public sealed class WaitingSpec
         Assert.All(calls, call => Assert.IsType<Step.Committed>(call.Outcome));
     }
 
+    [Fact]
+    public void A_former_instance_should_write_before_it_acknowledges_the_commit_of_an_attempt_in_its_queue()
+    {
+        var former = new ParticipantRole("p1", new CommitSettings(), isOneJournal: true);
+        var (voter, effects) = (new RoleAddress(Role.Coordinator, "n1"), new Effects());
+        var first = new Transaction(new TransactionId("t1"), 1, CommitProtocol.TwoPhase, voter.Node, ["p1"], [], 1);
+        var queued = first with { Id = new TransactionId("t2"), Serial = 2 };
+        foreach (var attempt in new[] { first, queued })
+            former.Receive(default, voter, new Prepare(attempt, Operation.None, new RequestTag(1, 0, 0, IsRepeatable: true)), effects);
+        effects.Clear();
+
+        former.Receive(default, voter, new Decide(queued, Decision.Commit), effects);
+
+        Assert.Equal([EffectKind.Persist, EffectKind.TellWhenDurable, EffectKind.SendWhenDurable], effects.Items.Select(e => e.Kind));
+        Assert.Null(former.Find(queued.Id));
+    }
+
     private static Shop Open(CommitProtocol protocol, CommitSettings settings)
     {
         var plan = TransactionsPlan.None with { Protocol = protocol, Participants = 2, Settings = settings };
