@@ -87,6 +87,9 @@ internal enum Excuse
     /// <summary>T2, T3: the first call with an id is older than the retention of ids.</summary>
     RequestIdHasExpired,
 
+    /// <summary>AC3: a round trip can take two retry intervals, so the coordinator of a waiting attempt may seem silent.</summary>
+    AttemptMeetsASlowNetwork,
+
     /// <summary>AC3, AC6, P8: another transaction has the same id.</summary>
     TransactionIdIsReused,
 

@@ -67,6 +67,8 @@ internal sealed class AbortsHaveACause(Bank bank) : TransactionChecker(bank)
         return world.IsExcused(Excuse.AbortFollowsAFault, world.Faults.Counts.Total > 0)
             || world.IsExcused(Excuse.AbortFollowsTheTimeout, Now - _begunAt[key] >= shortestTimeout)
             || world.IsExcused(Excuse.AbortFollowsAQuestion, _questioned.Contains(key))
+            || world.IsExcused(Excuse.AttemptMeetsASlowNetwork,
+                run.Request is not null && world.Plan.DelayMax >= Bank.Plan.Settings.RetryInterval.TotalMicroseconds)
             || world.IsExcused(Excuse.AbortBesideAnAttacker, Bank.Plan.HasAttacker)
             || Bank.IsIdReused(run.Transaction) || Bank.ExceedsOutcomes() || Bank.ExceedsRoom();
     }

@@ -15,7 +15,8 @@ internal sealed record Access(string Letters, int Refusals = 0)
 
     public bool IsWrite => Letters.Any(char.IsUpper);
 
-    public static Access Of(Operation operation) => new(operation.Manifest, operation.Content.Bytes.Span[0]);
+    public static Access Of(Operation operation) =>
+        new(operation.Manifest, int.Parse($"{operation.Content}", CultureInfo.InvariantCulture));
 
     /// <summary>A result names the attempt that has produced it, and has the version of each key.</summary>
     public static Operation Result(TransactionId attempt, IEnumerable<int> versions) =>
@@ -24,7 +25,7 @@ internal sealed record Access(string Letters, int Refusals = 0)
     public static IEnumerable<int> VersionsIn(Operation result) =>
         result.Content.ToString().Split(' ').Select(version => int.Parse(version, CultureInfo.InvariantCulture));
 
-    public Operation ToOperation() => new(1, Letters, new Value([(byte)Refusals]));
+    public Operation ToOperation() => new(1, Letters, Value.Of($"{Refusals}"));
 
     public bool Overlaps(Access other) => Keys.Any(other.Keys.Contains);
 }
