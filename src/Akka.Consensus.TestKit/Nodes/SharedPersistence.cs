@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Akka.Persistence;
@@ -21,30 +20,16 @@ internal sealed class SharedPersistence : Setup
 
     public static SharedPersistence Of(ActorSystem system) => system.Settings.Setup.Get<SharedPersistence>().Value;
 
-    /// <summary>Call this before the application's set-up, which may start participants.</summary>
+    /// <summary>Only movable participants use it by default. A test of any other actor may rely on Akka's in-memory journal.</summary>
     public void AddTo(AkkaConfigurationBuilder akka) => akka.AddSetup(this).AddHocon($"""
         {Journal}.test-cluster.class = "{typeof(SharedJournal).AssemblyQualifiedName}"
         {Store}.test-cluster.class = "{typeof(SharedSnapshotStore).AssemblyQualifiedName}"
-        """, HoconAddMode.Append).StartActors((system, _) =>
+        """, HoconAddMode.Append).AddSetup(new MovableJournalSetup(() =>
         {
             // Unlike the system's configuration, this one lacks Akka's defaults.
             var own = akka.Configuration.Value;
-#pragma warning disable CS0618 // Akka 1.5 has no other hook between an actor's constructor and its recovery.
-            if (!own.HasPath($"{Journal}.plugin") && !own.HasPath($"{Journal}.inmem"))
-                ((ExtendedActorSystem)system).ActorPipelineResolver.Register(new JournalOfMovableParticipants());
-        });
-
-    /// <summary>These actors lose commits without a shared journal. A test of any other actor may rely on Akka's in-memory one.</summary>
-    private sealed class JournalOfMovableParticipants : ActorProducerPluginBase<ParticipantActor>
-#pragma warning restore CS0618
-    {
-        public override void AfterIncarnated(ParticipantActor actor, IActorContext context)
-        {
-            // The setter is protected.
-            if (string.IsNullOrEmpty(actor.JournalPluginId) && MovableParticipants.NameOf(context.Self) is not null)
-                typeof(Eventsourced).GetProperty(nameof(Eventsourced.JournalPluginId))!.SetValue(actor, $"{Journal}.test-cluster");
-        }
-    }
+            return own.HasPath($"{Journal}.plugin") || own.HasPath($"{Journal}.inmem") ? null : $"{Journal}.test-cluster";
+        }));
 }
 
 /// <summary>An event or a state, as a database would store it.</summary>

@@ -53,6 +53,8 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
             StableName = _wiring.StableName,
             WallClockOffset = RequestTags.WallClock - Clock.Now,
         };
+        if (Role.StableName is not null && Context.System.Settings.Setup.Get<MovableJournalSetup>().Value?.PluginId is { } shared)
+            JournalPluginId = shared;
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
         int? interval = store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval;
         _snapshots = new ParticipantSnapshots(interval, DeleteEvents, DeleteSnapshots);
