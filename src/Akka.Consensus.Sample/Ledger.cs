@@ -36,6 +36,4 @@ internal sealed class Ledger(string name) : TransactionalActor<Dictionary<string
     }
 
     protected override object ResultOf(Dictionary<string, long> state, object operation) => state[((Change)operation).Item];
-
-    protected override void OnMessage(object message) => Unhandled(message);
 }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Client;
@@ -21,6 +23,20 @@ public sealed partial class AtomicCommit
     internal RequestTags Tags { get; } = new();
 
     private CommitSettings Settings => _consensus.Settings.Commit;
+
+    /// <inheritdoc/>
+    public Task<TransactionOutcome?> FindOutcomeAsync(string id, IActorRef region, string entityId, TimeSpan timeout,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        ArgumentNullException.ThrowIfNull(region);
+        ArgumentException.ThrowIfNullOrEmpty(entityId);
+        var entity = MovableParticipants.EntityOf(_system, region, entityId, Serialization.Unreadable.Packet);
+        PlainText.Require(id, TransactionId.MaxLength, nameof(id));
+        PlainText.Require(entity, Transaction.MaxNameLength, nameof(entityId));
+        var request = new CallerRequest(new TransactionId(id), Tags.Create(id, []), [entity], Operations: [], new TransactionOptions());
+        return FindOutcomeAsync(request, Durations.Answer(timeout, _requests.Settings.RequestTimeout, nameof(timeout)), cancellationToken);
+    }
 
     internal async Task<TransactionOutcome> ExecuteAsync(CallerRequest request, TimeSpan timeout, Action<InDoubt> begun,
         CancellationToken cancellationToken)
@@ -62,7 +78,8 @@ public sealed partial class AtomicCommit
             $"The outcome of {request.Id} is not known. A participant is in doubt about it, or did not respond in time. Ask again.");
     }
 
-    private Execution NewExecution(CallerRequest request, TimeSpan timeout) => new(request.Tag, Deadline.After(Clock.Now, timeout), Settings);
+    private Execution NewExecution(CallerRequest request, TimeSpan timeout) =>
+        new(request.Tag, Deadline.After(Clock.Now, timeout), Settings) { IgnoresDigest = request.Operations.Count == 0 };
 
     private async Task<SerialTaken> FetchSerialsAsync()
     {

@@ -43,6 +43,18 @@ public interface IAtomicCommit
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     Task<TransactionOutcome> ResolveAsync(InDoubt inDoubt, TimeSpan timeout, CancellationToken cancellationToken = default);
+
+    /// <summary>Asks one sharded entity for the outcome of an <see cref="IAtomicTransaction.ExecuteAsync"/> that enlisted it.</summary>
+    /// <param name="id">The <see cref="TransactionOptions.Id"/> of that call.</param>
+    /// <param name="region">This process's shard region, or its proxy.</param>
+    /// <param name="entityId">The entity's id.</param>
+    /// <param name="timeout">How long to wait for the entity. Zero for the configured <c>request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The commit with this entity's result, or this entity's own refusal. Null if it remembers neither.</returns>
+    /// <exception cref="ConsensusUnavailableException">The entity is in doubt about the id, or has not responded in time.</exception>
+    Task<TransactionOutcome?> FindOutcomeAsync(string id, IActorRef region, string entityId, TimeSpan timeout,
+        CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement {nameof(FindOutcomeAsync)}.");
 }
 
 /// <summary>One transaction. Not thread-safe.</summary>

@@ -16,6 +16,8 @@ public sealed record Committed : TransactionOutcome
 {
     internal TransactionResults? Results { private get; init; }
 
+    private TransactionResults Known => Results ?? throw new InvalidOperationException("Only ExecuteAsync returns results.");
+
     /// <summary>
     /// Whether the results of all participants are known. After a repeat or a failover they are fetched from the participants, and one of
     /// those may be down, or may have forgotten the id.
@@ -26,7 +28,11 @@ public sealed record Committed : TransactionOutcome
     /// <param name="index">The participant's position in the order of enlistment, from 0.</param>
     /// <exception cref="InvalidOperationException">The result is not known, or it is null and the type does not allow that.</exception>
     /// <exception cref="InvalidCastException">The result has another type.</exception>
-    public T ResultOf<T>(int index) => (Results ?? throw new InvalidOperationException("Only ExecuteAsync returns results.")).Get<T>(index);
+    public T ResultOf<T>(int index) => Known.Get<T>(index);
+
+    /// <summary>Returns a sharded entity's result, like <see cref="ResultOf{T}(int)"/>.</summary>
+    /// <exception cref="ArgumentException">Not exactly one enlisted entity has this id.</exception>
+    public T ResultOf<T>(string entityId) => Known.Get<T>(Known.IndexOf(entityId));
 
     /// <summary>All commits are equal, whatever their results.</summary>
     public bool Equals(Committed? other) => other is not null;
@@ -95,7 +101,7 @@ public sealed record InDoubt : TransactionOutcome
     internal InDoubt(Transaction transaction, CallerRequest? request = null) => (Transaction, Request) = (transaction, request);
 
     /// <summary>The transaction.</summary>
-    public TransactionId Id => Transaction.Id;
+    public TransactionId Id => Request is { Tag.IsRepeatable: true } ? Request.Id : Transaction.Id;
 
     internal Transaction Transaction { get; }
 

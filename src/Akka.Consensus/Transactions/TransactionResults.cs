@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
 
 namespace Akka.Consensus.Transactions;
@@ -9,6 +10,11 @@ internal sealed class TransactionResults(ExtendedActorSystem system, ImmutableAr
     IReadOnlyDictionary<int, Operation?> results)
 {
     public bool AreComplete => results.Count == participants.Length;
+
+    public int IndexOf(string entityId) =>
+        participants.Index().Where(p => MovableParticipants.EntityIdIn(p.Item) is { } id && id == entityId).ToList() is [var only]
+            ? only.Index
+            : throw new ArgumentException($"Not exactly one enlisted entity has the id '{entityId}'. Use the position.", nameof(entityId));
 
     public T Get<T>(int index)
     {

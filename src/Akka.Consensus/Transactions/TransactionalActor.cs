@@ -70,12 +70,15 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
     protected abstract TState Apply(TState state, object operation);
 
     /// <summary>
-    /// Returns the value for <see cref="Committed.ResultOf{T}"/>, such as the new balance; null by default. It is called before the vote,
-    /// must have no side effects, and may read only the parts of the state that the operation's keys cover.
+    /// Returns the result that the caller gets with <see cref="Committed"/>, such as the new balance; null by default. It runs before
+    /// the vote, must have no side effects, and may read only the parts of the state that the operation's keys cover.
     /// </summary>
     /// <param name="state">The state after the operation.</param>
     /// <param name="operation">The operation.</param>
     protected virtual object? ResultOf(TState state, object operation) => null;
+
+    /// <summary>Handles a message of the application, outside transactions. By default it is unhandled.</summary>
+    protected override void OnMessage(object message) => Unhandled(message);
 
     /// <summary>The transaction that holds a key; null if there is none.</summary>
     protected TransactionId? HolderOf(string key) => Role.Keys.HolderOf(key);

@@ -55,6 +55,9 @@ public sealed class BankSamplesSpec(Postgres.PostgresServer server) : IAsyncLife
             Assert.Empty(ParticipantProblems.Of(system).Degrading);
         }
 
+        var found = await AtomicCommit.Get(first).FindOutcomeAsync("first", AccountsOf(first), "bob", Patience);
+        Assert.Equal(40, Assert.IsType<Committed>(found).ResultOf<Samples.Balance>("bob").Amount);
+        Assert.Null(await AtomicCommit.Get(first).FindOutcomeAsync("third", AccountsOf(first), "bob", Patience));
         await UntilAsync(() => server.Execute(_database, "SELECT count(*) FROM snapshot") is > 0L);
         await CollectFeesAsync(first);
     }

@@ -17,6 +17,9 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     private int _retries;
     private int _timeouts;
 
+    /// <summary>For a caller that knows only the id.</summary>
+    public bool IgnoresDigest { get; init; }
+
     // The application has seen the operation, so that participant had no receipt, and its no was stored.
     private bool IsRejected => _abort is { Cause: AbortCause.Refused or AbortCause.Failed };
 
@@ -82,7 +85,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     }
 
     /// <summary>Whether a receipt with the request's id is for the same operations.</summary>
-    protected virtual bool IsOwn(Receipt receipt) => receipt.Digest == _request.Digest;
+    protected virtual bool IsOwn(Receipt receipt) => IgnoresDigest || receipt.Digest == _request.Digest;
 
     private Step OnAbort(TimeSpan now, Abort abort)
     {

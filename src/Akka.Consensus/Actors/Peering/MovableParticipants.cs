@@ -21,6 +21,9 @@ internal static class MovableParticipants
     /// <summary>The part of a name that all entities of one type share. A member that reaches one of them reaches all.</summary>
     public static string RouteOf(string name) => IsEntity(name) ? name.Split('/', 2)[0] : name;
 
+    /// <summary>Null unless the name is that of an entity.</summary>
+    public static string? EntityIdIn(string name) => IsEntity(name) ? name.Split('/', 2)[1] : null;
+
     /// <summary>The name of a local entity or singleton, also below a back-off supervisor; null for other actors.</summary>
     public static string? NameOf(IActorRef actor) => ShardOf(actor)?.Parent() is { } region
         ? NameOf(AkkaSharding.IdOf(region), AkkaSharding.IdOf(Outermost(actor)))

@@ -14,7 +14,7 @@ internal static partial class Samples
         audit.EnlistEntity(accounts, "bob", new GetBalance());
 
         long? total = await audit.ExecuteAsync(TimeSpan.FromSeconds(30), cancellationToken) is Committed read && read.HasResults()
-            ? read.ResultOf<Balance>(0).Amount + read.ResultOf<Balance>(1).Amount
+            ? read.ResultOf<Balance>("ada").Amount + read.ResultOf<Balance>("bob").Amount
             : null;
         // sample end
         return total;

@@ -26,8 +26,6 @@ internal static partial class Samples
         protected override long Apply(long state, object operation) => state + ((Fee)operation).Amount;
 
         protected override object? ResultOf(long state, object operation) => operation is Fee ? null : new Balance(state);
-
-        protected override void OnMessage(object message) => Unhandled(message);
     }
     // sample end
 }

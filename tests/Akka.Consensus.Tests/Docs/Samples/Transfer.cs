@@ -17,7 +17,7 @@ internal static partial class Samples
 
         string answer = await transfer.ExecuteAsync(TimeSpan.FromSeconds(30), cancellationToken) switch
         {
-            Committed done => done.HasResults() ? $"ada has {done.ResultOf<Balance>(0).Amount} left" : "transferred",
+            Committed done => done.HasResults() ? $"ada has {done.ResultOf<Balance>("ada").Amount} left" : "transferred",
             Aborted { Kind: AbortKind.Refused } refused => $"refused: {refused.Reason}",
             Aborted aborted => $"not transferred ({aborted.Kind}): repeat it with the same id",
             _ => "not known: repeat it with the same id",
