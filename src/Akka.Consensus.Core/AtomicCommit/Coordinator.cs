@@ -129,7 +129,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
             return;
         if (Decision is null)
         {
-            SendNow(now, effects);
+            // Frequent repeats would overload a participant with a long queue.
+            if (_respondedAt.Count == 0 || now >= Deadline || now - _sentAt >= 3 * settings.RetryInterval)
+                SendNow(now, effects);
             return;
         }
 
@@ -234,10 +236,8 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     {
         for (var i = 0; i < Operations.Count; i++)
         {
-            // Frequent repeats would overload a participant with a long queue.
             var participant = transaction.Participants[i];
-            var isQueued = _respondedAt.TryGetValue(participant, out var at) && _sentAt - at < 3 * settings.RetryInterval;
-            if (awaited.Contains(participant) && !isQueued)
+            if (awaited.Contains(participant))
                 effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[i], Request) { Reserves = reserves });
         }
     }

@@ -151,7 +151,9 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Handles the passage of time: resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        if (now - AskedAt < settings.BackoffAfter(_repeats))
+        // An attempt probably waits in another participant's queue, and its coordinator repeats what was lost.
+        var isPatient = Request is not null && IsInDoubt && !HasRecovered && _unanswered == 0;
+        if (now - AskedAt < (isPatient ? 4 * settings.RetryInterval : settings.BackoffAfter(_repeats)))
             return;
         AskedAt = now;
         if (IsInDoubt)

@@ -7,6 +7,9 @@ namespace Akka.Consensus.Core.AtomicCommit;
 // into a no. A participant may always vote no, so a wound is safe at any time. Nothing wounds the oldest request, so it completes.
 internal partial class ParticipantRole
 {
+    // Behind so many, the coordinator would probably repeat its messages. One notice costs less.
+    private const int LongQueue = 16;
+
     private TimeSpan _woundAt = TimeSpan.MinValue;
     private bool _mayAdmit;
 
@@ -66,6 +69,8 @@ internal partial class ParticipantRole
     private void Enqueue(TimeSpan now, Participant branch, Effects effects)
     {
         var claim = Queue.Add(branch);
+        if (Queue.Claims.Count > LongQueue)
+            effects.Send(new RoleAddress(Role.Coordinator, branch.Transaction.Coordinator.Value), new Preparing(branch.Transaction));
 
         // A resource with locks of its own grants them in any order, so the retry could lose again.
         claim.IsAlone = !_isOneJournal && branch.Request!.HadConflict;

@@ -93,8 +93,6 @@ internal partial class ParticipantRole : IRole
                 break;
             case Waiting waiting when Find(waiting.Id) is { } branch && from.Role == Role.Coordinator:
                 branch.HeardAt = now;
-                if (branch.Request is not null)
-                    branch.AskedAt = now + (2 * _settings.RetryInterval); // it waits in another participant's queue
                 break;
             case Wound wound:
                 OnWound(now, BranchOf(wound.Transaction), effects);

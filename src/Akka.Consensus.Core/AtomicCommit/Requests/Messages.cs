@@ -2,7 +2,7 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 
 // A request is carried out by attempts. Each attempt is an ordinary transaction, whose Run and Prepare carry a RequestTag.
 //
-//   waiting   coordinator --Prepare, resent--> participant --Preparing--> coordinator
+//   waiting   coordinator --Prepare, resent--> participant --Preparing--> coordinator        also when its queue is long
 //   wound     participant where an older request waits --Wound--> the holder's participants       one that has not voted votes no
 //   lookup    client --GetReceipt--> any voter --ReceiptQuery--> participant --ReceiptReport--> voter --ReceiptReport--> client
 
