@@ -33,6 +33,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <inheritdoc cref="Run.MaxSilence"/>
     public TimeSpan MaxSilence { private get; set; }
 
+    /// <summary>Null unless the transaction is an attempt.</summary>
+    public DeferredForgets? Forgets { private get; set; }
+
     /// <summary>Whether the coordinator has finished.</summary>
     public virtual bool IsOver => IsForgotten || (Decision is not null && _unacknowledged.Count == 0);
 
@@ -228,7 +231,12 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     protected virtual void End(Effects effects)
     {
         foreach (var participant in Committers.Where(_ => Decision == AtomicCommit.Decision.Commit))
-            effects.SendWhenDurable(At(participant), new Forget(transaction.Id));
+        {
+            if (Forgets is null)
+                effects.SendWhenDurable(At(participant), new Forget(transaction.Id));
+            else
+                Forgets.Add(_sentAt, participant, transaction.Id);
+        }
     }
 
     /// <summary>Asks those participants to prepare that have not voted, once the beginning of the transaction is durable.</summary>
@@ -237,8 +245,10 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         for (var i = 0; i < Operations.Count; i++)
         {
             var participant = transaction.Participants[i];
-            if (awaited.Contains(participant))
-                effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[i], Request) { Reserves = reserves });
+            if (!awaited.Contains(participant))
+                continue;
+            effects.SendWhenDurable(At(participant),
+                new Prepare(transaction, Operations[i], Request) { Reserves = reserves, Forgotten = Forgets?.Take(participant) ?? [] });
         }
     }
 

@@ -28,6 +28,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     private readonly OutcomeWaiters _waiters = new(settings);
     private readonly ManualResolution _manual = new(self, settings, state);
     private readonly PaxosCommit.FastestQuorum _fastest = new(settings);
+    private readonly DeferredForgets _forgets = new(settings);
     private Membership _membership = Membership.Founded(voters);
     private bool _isAdmitted;
 
@@ -56,7 +57,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     }
 
     /// <inheritdoc/>
-    public Pace Pace => _isAdmitted && _active.Count == 0 && _waiters.Count == 0 ? Pace.Idle : Pace.Busy;
+    public Pace Pace => _isAdmitted && _active.Count == 0 && _waiters.Count == 0 && _forgets.IsEmpty ? Pace.Idle : Pace.Busy;
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
@@ -68,6 +69,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         }
 
         _waiters.Tick(now);
+        _forgets.Send(_isLeaving ? TimeSpan.MaxValue : now, effects);
         LimitAborts(now, effects);
         foreach (var coordinator in _active.Values.ToList())
         {
@@ -229,9 +231,12 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         }
 
         var coordinator = Add(run.Transaction);
-        (coordinator.Request, coordinator.MaxSilence) = (run.Request, run.MaxSilence);
         if (run.Request is not null)
+        {
+            (coordinator.Request, coordinator.MaxSilence, coordinator.Forgets) = (run.Request, run.MaxSilence, _forgets);
             (coordinator as PaxosCommit.Coordinator)?.Prefer(now, _fastest);
+        }
+
         Await(now, run, coordinator, effects);
         coordinator.Begin(now, run.Operations, run.Timeout, effects);
         CompleteIfDecided(now, coordinator, effects);

@@ -122,6 +122,9 @@ internal sealed record Prepare(Transaction Transaction, Operation Operation, Req
 {
     /// <summary>The acceptors that need only a repeated vote of an attempt.</summary>
     public PaxosCommit.AcceptorSet Reserves { get; init; }
+
+    /// <summary>Stands for a <see cref="Forget"/> of each of these earlier attempts.</summary>
+    public IReadOnlyList<TransactionId> Forgotten { get; init; } = [];
 }
 
 /// <summary>A participant's vote.</summary>

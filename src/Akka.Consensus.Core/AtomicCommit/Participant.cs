@@ -57,6 +57,12 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Whether the application has the operation, and has not voted.</summary>
     public bool IsPreparing => State == BranchState.Voting && Claim?.IsRunning != false;
 
+    /// <summary>
+    /// Whether silence is to be expected: an attempt may wait in another participant's queue, and its <see cref="Forget"/> is deferred.
+    /// </summary>
+    public bool IsPatient =>
+        Request is not null && (IsInDoubt ? !HasRecovered && _unanswered == 0 : State == BranchState.Done && _repeats == 0);
+
     /// <summary>The participant's progress.</summary>
     public BranchState State { get; set; }
 
@@ -151,9 +157,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Handles the passage of time: resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        // An attempt probably waits in another participant's queue, and its coordinator repeats what was lost.
-        var isPatient = Request is not null && IsInDoubt && !HasRecovered && _unanswered == 0;
-        if (now - AskedAt < (isPatient ? 4 * settings.RetryInterval : settings.BackoffAfter(_repeats)))
+        if (now - AskedAt < (IsPatient ? (IsInDoubt ? 4 : 8) * settings.RetryInterval : settings.BackoffAfter(_repeats)))
             return;
         AskedAt = now;
         if (IsInDoubt)

@@ -51,6 +51,10 @@ internal partial class ParticipantRole : IRole
     /// <inheritdoc/>
     public Pace Pace => _branches.Count == 0 ? Pace.Idle : Pace.Busy;
 
+    /// <summary>How soon the next tick is needed. Ticks of many entities are costly, and an undisturbed attempt needs none.</summary>
+    public TimeSpan TickInterval =>
+        _branches.Count <= LongQueue && _branches.Values.All(b => b.IsPatient) ? 4 * _settings.RetryInterval : _settings.RetryInterval / 2;
+
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
@@ -72,6 +76,8 @@ internal partial class ParticipantRole : IRole
         {
             case Prepare { Transaction: { IsSound: true } transaction } prepare when from == new RoleAddress(Role.Coordinator,
                 transaction.Coordinator.Value):
+                foreach (var id in prepare.Forgotten)
+                    OnForget(now, id, effects);
                 OnPrepare(now, from, prepare, effects);
                 break;
             case Decide { Transaction.IsSound: true } decide:

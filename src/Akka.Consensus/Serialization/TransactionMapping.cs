@@ -27,6 +27,7 @@ internal static class TransactionMapping
                     Prepare = ToProto(part.Transaction, part.Operation),
                     Request = RequestMapping.ToProto(request),
                     Reserves = part.Reserves.Bits,
+                    Forgotten = { part.Forgotten.Select(id => id.Value) },
                 },
             },
             Preparing preparing => new Proto.TransactionMessage { Preparing = ToProto(preparing.Transaction) },
@@ -96,6 +97,7 @@ internal static class TransactionMapping
             FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request))
         {
             Reserves = new AcceptorSet(from.PrepareAttempt.Reserves),
+            Forgotten = from.PrepareAttempt.Forgotten.Select(id => new TransactionId(id)).ToArray(),
         },
         Body.Preparing => new Preparing(FromProto(from.Preparing)),
         Body.Wound => new Wound(FromProto(from.Wound)),

@@ -30,8 +30,8 @@ public abstract partial class ParticipantActor
             TakeSnapshot();
         if (Role.Branches.Count == 0)
             _wiring.Active.Forget(_wiring.Name);
-        else if (!Timers.IsTimerActive(Tick.Instance))
-            Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _wiring.Settings.Commit.RetryInterval / 2);
+        else if (!Timers.IsTimerActive(Tick.Instance) || Role.TickInterval < _tickInterval)
+            Timers.StartSingleTimer(Tick.Instance, Tick.Instance, _tickInterval = Role.TickInterval);
     }
 
     /// <summary>

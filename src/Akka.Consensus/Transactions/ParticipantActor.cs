@@ -39,6 +39,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     private readonly WriteOrder<Action> _writes = new(static action => action());
     private readonly bool _isOneJournal;
     private bool _isExecuting;
+    private TimeSpan _tickInterval;
     private long _recoveredEvents;
 
     /// <summary>Creates a participant.</summary>
@@ -161,8 +162,6 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
             case Tick:
                 Role.Tick(Clock.Now, _effects);
                 _wiring.Active.Update(_wiring.Name, Role.Branches);
-                if (Role.Branches.Count == 0)
-                    Timers.Cancel(Tick.Instance);
                 break;
             case Due due:
                 Role.Receive(Clock.Now, default, due.Message, _effects);

@@ -87,7 +87,7 @@ public sealed class TransactionWireSpec : IDisposable
         new TakeSerial(Client, 3, IsBlock: true),
         new SerialTaken(3, 8, Paxos.Coordinator, Paxos.Acceptors, Following: 63),
         new Run(Client, 1, TwoPhase, [Operation], TimeSpan.FromSeconds(3)) { Request = Tag, MaxSilence = TimeSpan.FromSeconds(2) },
-        new Prepare(Paxos, Operation, Tag) { Reserves = new AcceptorSet(4) },
+        new Prepare(Paxos, Operation, Tag) { Reserves = new AcceptorSet(4), Forgotten = [Id] },
         new Preparing(Paxos),
         new Wound(Paxos),
         new Voted(TwoPhase, Vote.Yes, null, Detail),
