@@ -2,40 +2,64 @@ using Akka.Consensus.Bank.Members;
 
 namespace Akka.Consensus.Bank.Driver;
 
-/// <summary>Measures each system in the same way, and prints a table. Progress goes to standard error.</summary>
-internal sealed class Comparison(string[] rows, int warmUp, int length)
+/// <summary>Measures the systems in turns, and prints the round with the median rate. Progress goes to standard error.</summary>
+internal sealed class Comparison(string[] rows, int warmUp, int length, int rounds)
 {
-    public const string Header = "| system | callers/accounts | commits/s | p50 ms | p99 ms | max ms | aborted % "
+    private const string Header = "| system | callers/accounts | commits/s | p50 ms | p99 ms | max ms | aborts in all rounds "
         + "| CPU ms a commit: members + PostgreSQL | SQL commits a commit | entity rows a commit | voter rows a commit |\n"
         + "|---|---|---|---|---|---|---|---|---|---|---|";
 
     /// <returns>Whether each row had commits, and the sum of the balances is unchanged.</returns>
-    public async Task<bool> RunAsync(Deployment deployment)
+    public async Task<bool> RunAsync(IReadOnlyList<Deployment> deployments)
     {
-        // Reading the balances starts every account.
-        var sum = await deployment.SumAsync();
-        await deployment.LoadAsync("1/100", warmUp / 6.0);
-        await deployment.LoadAsync("64/1000", warmUp * 5 / 6.0);
-        var hasCommits = true;
-        foreach (var row in rows)
+        var sums = new Dictionary<Deployment, long>();
+        foreach (var deployment in deployments)
         {
-            await deployment.LoadAsync(row, Math.Min(2, length / 4.0));
-            var before = await deployment.UsageAsync();
-            Console.Error.WriteLine($"{deployment.System}: measuring {row}");
-            var result = await deployment.LoadAsync(row, length);
-            Console.WriteLine($"| {deployment.System} | {row} | {Cells(result, before, await deployment.UsageAsync())} |");
-            hasCommits &= result.Commits > 0;
+            Console.Error.WriteLine($"{deployment.System}: warming up");
+            sums[deployment] = await deployment.SumAsync(); // this also starts every account
+            await deployment.LoadAsync("1/100", warmUp / 6.0);
+            await deployment.LoadAsync("64/1000", warmUp * 5 / 6.0);
         }
 
-        var error = await deployment.SumAsync() - sum;
-        Console.Error.WriteLine($"{deployment.System}: the sum is {(error == 0 ? "right" : $"WRONG by {error}")}");
-        return hasCommits && error == 0;
+        Console.WriteLine(Header);
+        var hasPassed = true;
+        foreach (var row in rows)
+            hasPassed &= await MeasureAsync(deployments, row);
+        foreach (var deployment in deployments)
+        {
+            var error = await deployment.SumAsync() - sums[deployment];
+            Console.Error.WriteLine($"{deployment.System}: the sum is {(error == 0 ? "right" : $"WRONG by {error}")}");
+            hasPassed &= error == 0;
+        }
+
+        return hasPassed;
+    }
+
+    private async Task<bool> MeasureAsync(IReadOnlyList<Deployment> deployments, string row)
+    {
+        List<(Deployment Deployment, LoadResult Result, Usage Before, Usage After)> turns = [];
+        foreach (var deployment in Enumerable.Repeat(deployments, rounds).SelectMany(all => all))
+        {
+            // Meanwhile the previous system completes its deferred work.
+            await deployment.LoadAsync(row, 1.5);
+            var before = await deployment.UsageAsync();
+            turns.Add((deployment, await deployment.LoadAsync(row, length), before, await deployment.UsageAsync()));
+        }
+
+        foreach (var own in turns.GroupBy(turn => turn.Deployment))
+        {
+            var (_, median, before, after) = own.OrderBy(turn => turn.Result.Commits / turn.Result.Seconds).ElementAt(rounds / 2);
+            var result = median with { Aborts = own.Sum(turn => turn.Result.Aborts), Max = own.Max(turn => turn.Result.Max) };
+            Console.WriteLine($"| {own.Key.System} | {row} | {Cells(result, before, after)} |");
+        }
+
+        return turns.TrueForAll(turn => turn.Result.Commits > 0);
     }
 
     private static string Cells(LoadResult result, Usage before, Usage after)
     {
         return $"{result.Commits / result.Seconds:F0} | {result.P50:F1} | {result.P99:F1} | {result.Max:F1} "
-            + $"| {100.0 * result.Aborts / (result.Commits + result.Aborts):F1} | {Each(u => u.MemberMs)} + {Each(u => u.DatabaseMs)} "
+            + $"| {result.Aborts} | {Each(u => u.MemberMs)} + {Each(u => u.DatabaseMs)} "
             + $"| {Each(u => u.SqlCommits)} | {Each(u => u.EntityRows)} | {Each(u => u.VoterRows)}";
 
         string Each(Func<Usage, double> total) => $"{(total(after) - total(before)) / result.Commits:F2}";
