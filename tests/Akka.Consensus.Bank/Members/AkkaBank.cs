@@ -34,6 +34,8 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
           sql { provider-name = PostgreSQL, connection-string = "{{setup.Connection}}", replay-filter.mode = off }
           # Cloning a connection costs more than creating one.
           sql.use-clone-connection = off
+          # One writer makes larger batches than three.
+          sql.parallelism = 1
         }
         akka.persistence.snapshot-store {
           plugin = akka.persistence.snapshot-store.sql
