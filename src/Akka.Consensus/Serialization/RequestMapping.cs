@@ -25,9 +25,13 @@ internal static class RequestMapping
         tag is null ? null : new(FromProto(tag.Key), tag.Digest, tag.Timestamp, tag.IsRepeatable, tag.HadConflict);
 
     [return: NotNullIfNotNull(nameof(detail))]
-    public static Proto.VoteDetail? ToProto(VoteDetail? detail) => detail is null
-        ? null
-        : new() { Participant = detail.Participant, Cause = (int)detail.Cause, Result = ToProto(detail.Result), Timestamp = detail.Timestamp };
+    public static Proto.VoteDetail? ToProto(VoteDetail? detail) => detail is null ? null : new()
+    {
+        Participant = detail.Participant,
+        Cause = (int)detail.Cause,
+        Result = ToProto(detail.Result),
+        Timestamp = detail.Timestamp,
+    };
 
     [return: NotNullIfNotNull(nameof(detail))]
     public static VoteDetail? FromProto(Proto.VoteDetail? detail) =>

@@ -19,7 +19,7 @@ internal static class TransactionEventMapping
         Refused refused => new Proto.TransactionEvent { Refused = Write(refused) },
         BranchDecided decided => new Proto.TransactionEvent
         {
-            BranchDecided = new Proto.BranchDecision { Id = decided.Id.Value, Decision = (int)decided.Decision, AtTicks = decided.At.Ticks },
+            BranchDecided = new() { Id = decided.Id.Value, Decision = (int)decided.Decision, AtTicks = decided.At.Ticks },
         },
         BranchFinished finished => new Proto.TransactionEvent { BranchFinished = finished.Id.Value },
         BranchForgotten forgotten => new Proto.TransactionEvent { BranchForgotten = forgotten.Id.Value },

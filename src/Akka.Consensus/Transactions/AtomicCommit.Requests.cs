@@ -35,7 +35,7 @@ public sealed partial class AtomicCommit
         PlainText.Require(id, TransactionId.MaxLength, nameof(id));
         PlainText.Require(entity, Transaction.MaxNameLength, nameof(entityId));
         var request = new CallerRequest(new TransactionId(id), Tags.Create(id, []), [entity], Operations: [], new TransactionOptions());
-        return FindOutcomeAsync(request, Durations.Answer(timeout, _requests.Settings.RequestTimeout, nameof(timeout)), cancellationToken);
+        return FindOutcomeAsync(request, timeout, cancellationToken);
     }
 
     internal async Task<TransactionOutcome> ExecuteAsync(CallerRequest request, TimeSpan timeout, Action<InDoubt> begun,
@@ -72,7 +72,7 @@ public sealed partial class AtomicCommit
 
     internal async Task<TransactionOutcome?> FindOutcomeAsync(CallerRequest request, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var execution = NewExecution(request, timeout);
+        var execution = NewExecution(request, Durations.Answer(timeout, _requests.Settings.RequestTimeout, nameof(timeout)));
         var step = await LookUpAsync(request, execution, execution.Find(Clock.Now), cancellationToken).ConfigureAwait(false);
         return step is Step.NotFound ? null : OutcomeOf(request, step) ?? throw new ConsensusUnavailableException(
             $"The outcome of {request.Id} is not known. A participant is in doubt about it, or did not respond in time. Ask again.");

@@ -159,11 +159,11 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
     /// <exception cref="ConsensusUnavailableException">No voter is known yet, or none answers.</exception>
     /// <exception cref="ArgumentException">There are fewer voters than the options require.</exception>
     internal async Task<Transaction> PlaceAsync(TransactionId id, ImmutableArray<string> participants, TransactionOptions options,
-        CancellationToken cancellationToken) =>
-        Place(id, participants, options, await TakeSerialAsync($"Transaction {id}", isBlock: false, cancellationToken).ConfigureAwait(false));
+        CancellationToken cancellationToken) => Place(id, participants, options,
+            await TakeSerialAsync($"Transaction {id}", isBlock: false, cancellationToken).ConfigureAwait(false));
 
-    private static Transaction Place(TransactionId id, ImmutableArray<string> participants, TransactionOptions options, SerialTaken taken) =>
-        new(id, DrawNonce(), options.Protocol, taken.Coordinator, participants,
+    private static Transaction Place(TransactionId id, ImmutableArray<string> participants, TransactionOptions options,
+        SerialTaken taken) => new(id, DrawNonce(), options.Protocol, taken.Coordinator, participants,
             AcceptorsOf(options, taken.Coordinator, [.. taken.Voters.Order()]), taken.Serial);
 
     private async Task<SerialTaken> TakeSerialAsync(string subject, bool isBlock, CancellationToken cancellationToken)

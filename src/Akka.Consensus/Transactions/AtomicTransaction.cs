@@ -118,7 +118,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
 
     public async Task<TransactionOutcome> ExecuteAsync(TimeSpan timeout, CancellationToken cancellationToken = default)
     {
-        var (limit, request) = (LimitOf(timeout), CreateRequest());
+        ArgumentOutOfRangeException.ThrowIfEqual(timeout, TimeSpan.Zero);
+        var (limit, request) = (Durations.Wait(timeout, nameof(timeout)) ?? TimeSpan.MaxValue, CreateRequest());
         if (!_isRepeatable)
             RequireOpen();
         (_isBegun, _isRepeatable) = (true, request.Tag.IsRepeatable);
@@ -137,13 +138,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     public async Task<TransactionOutcome?> FindOutcomeAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
         options.Id is null
             ? throw new InvalidOperationException("Only a transaction with your own id can be found. Set TransactionOptions.Id.")
-            : await commit.FindOutcomeAsync(CreateRequest(), LimitOf(timeout), cancellationToken).ConfigureAwait(false);
-
-    private static TimeSpan LimitOf(TimeSpan timeout)
-    {
-        ArgumentOutOfRangeException.ThrowIfEqual(timeout, TimeSpan.Zero);
-        return Durations.Wait(timeout, nameof(timeout)) ?? TimeSpan.MaxValue;
-    }
+            : await commit.FindOutcomeAsync(CreateRequest(), timeout, cancellationToken).ConfigureAwait(false);
 
     private CallerRequest CreateRequest()
     {

@@ -117,7 +117,7 @@ public interface IAtomicTransaction
         throw new NotSupportedException($"{GetType()} does not implement {nameof(ExecuteAsync)}.");
 
     /// <summary>Returns the outcome of an earlier <see cref="ExecuteAsync"/> with the same id and operations, and runs nothing.</summary>
-    /// <param name="timeout">How long to wait for the participants.</param>
+    /// <param name="timeout">How long to wait for the participants. Zero for the configured <c>request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>Null if no participant remembers a commit or a refusal. A call that is still running may yet commit.</returns>
     /// <exception cref="TransactionIdReusedException">A participant remembers the id with other operations.</exception>

@@ -26,7 +26,7 @@ internal sealed class RequestTags
     /// <summary>The time since 1970.</summary>
     public static TimeSpan WallClock => DateTime.UtcNow - DateTime.UnixEpoch;
 
-    /// <summary>Follows the other callers as a Lamport clock does. Otherwise a process whose clock is behind would always go first.</summary>
+    /// <summary>Follows other callers, like a Lamport clock. Otherwise a process whose clock is behind would always go first.</summary>
     public void Observe(long timestamp)
     {
         lock (_lock)

@@ -82,7 +82,7 @@ public sealed class ExecuteSpec(TransactionNode node) : IClassFixture<Transactio
 
         Assert.Equal((AbortKind.Timeout, 0, AbortKind.Conflict), (late.Kind, late.ParticipantIndex, conflict.Kind));
         Assert.Equal(60, Assert.IsType<Committed>(await repeat).ResultOf<long>(0));
-        var resolved = Assert.IsType<Committed>(await Akka.Consensus.Transactions.AtomicCommit.Get(node.System).ResolveAsync(begun, Patience));
+        var resolved = Assert.IsType<Committed>(await AtomicCommit.Get(node.System).ResolveAsync(begun, Patience));
         Assert.Equal((60, null), (resolved.ResultOf<long>(0), resolved.ResultOf<string?>(1)));
         Assert.IsType<Committed>(await node.Begin(new() { Id = "late" }, (a, Read)).ExecuteAsync(Patience));
     }

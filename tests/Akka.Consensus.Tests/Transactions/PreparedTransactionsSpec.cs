@@ -105,7 +105,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         var name = _prepared.NameOf(new("refused"));
         using var cancelled = new CancellationTokenSource();
 
-        Assert.Equal(new Preparation("no", MayBeLeft: false),
+        Assert.Equal(new Preparation("no", MayBeLeft: false, AbortCause.Refused),
             await _prepared.PrepareAsync(name, _ => Task.FromResult<string?>("no"), CancellationToken.None));
         var late = await _prepared.PrepareAsync(name, async _ =>
         {

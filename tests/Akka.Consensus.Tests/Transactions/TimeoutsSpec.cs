@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Hosting;
@@ -58,7 +59,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
     {
         foreach (var (name, call) in Calls())
         {
-            if (name == "IAtomicTransaction.CommitAsync") // no participant can vote in zero time, so it would always abort
+            if (name is "IAtomicTransaction.CommitAsync" or "IAtomicTransaction.ExecuteAsync") // no participant can vote in zero time
                 await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => call(TimeSpan.Zero));
             else
                 await SucceedAsync(name, call(TimeSpan.Zero));
@@ -119,11 +120,18 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
         ["IReplicatedStateMachines.ApplyAsync"] = t => Machines.ApplyAsync(TransactionNode.Counter, "1"u8.ToArray(), t),
         ["IReplicatedStateMachines.QueryAsync"] = t => Machines.QueryAsync(TransactionNode.Counter, "0"u8.ToArray(), timeout: t),
         ["IAtomicTransaction.CommitAsync"] = async t => Assert.IsType<Committed>(await Begin().CommitAsync(t)),
+        ["IAtomicTransaction.ExecuteAsync"] = async t => Assert.IsType<Committed>(await Begin().ExecuteAsync(t)),
+        ["IAtomicTransaction.FindOutcomeAsync"] = async t => Assert.Null(await Begin("unused").FindOutcomeAsync(t)),
+        ["IAtomicCommit.FindOutcomeAsync"] = async t =>
+            Assert.Null(await AtomicCommit.Get(node.System).FindOutcomeAsync("unused", await StartRegionAsync(), "ada", t)),
         ["IAtomicCommit.ResolveAsync"] = async t =>
             Assert.IsAssignableFrom<TransactionOutcome>(await AtomicCommit.Get(node.System).ResolveAsync(await DoubtAsync(), t)),
     };
 
-    private IAtomicTransaction Begin() => node.Begin(new TransactionOptions(),
+    private Task<IActorRef> StartRegionAsync() => ClusterSharding.Get(node.System).StartAsync("banks",
+        id => Props.Create(() => new Bank(id)), ClusterShardingSettings.Create(node.System), HashCodeMessageExtractor.Create(1, _ => null));
+
+    private IAtomicTransaction Begin(string? id = null) => node.Begin(new TransactionOptions { Id = id },
         (node.System.ActorOf(Props.Create(() => new Bank(Guid.NewGuid().ToString()))), new Move("ada", 1)));
 
     /// <summary>Returns a transaction that was never begun, which the coordinator will report.</summary>
