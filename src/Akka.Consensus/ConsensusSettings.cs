@@ -110,6 +110,7 @@ public sealed class ConsensusSettings
             SuspicionTimeout = Positive(config, "transactions.suspicion-timeout"),
             MaxActive = AtLeastOne(config, "transactions.max-active"),
             MaxQueued = AtLeastOne(config, "transactions.max-waiting"),
+            MaxAttempts = AtLeastOne(config, "transactions.max-concurrent"),
             IdRetention = Positive(config, "transactions.id-retention"),
             MaxReceiptBytes = Bytes(config, "transactions.max-id-memory"),
             MaxAnswerDelay = new[] { new CommitSettings().MaxAnswerDelay, RequestTimeout / 2 }.Min(),

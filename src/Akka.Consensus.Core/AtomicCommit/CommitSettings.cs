@@ -43,6 +43,9 @@ internal sealed record CommitSettings
     /// <summary>The maximum number of attempts that wait at one participant.</summary>
     public int MaxQueued { get; init; } = 1024;
 
+    /// <summary>The maximum number of attempts that one process has in progress. A quarter may have the same participant.</summary>
+    public int MaxAttempts { get; init; } = 128;
+
     /// <summary>How long an attempt waits for a younger one before it wounds it. Most holders have ended by then.</summary>
     public TimeSpan WoundDelay { get; init; } = TimeSpan.FromMilliseconds(10);
 

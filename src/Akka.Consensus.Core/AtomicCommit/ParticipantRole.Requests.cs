@@ -8,6 +8,8 @@ internal partial class ParticipantRole
 {
     private readonly Dictionary<UInt128, Participant> _attempts = [];
     private readonly List<TransactionId> _unstoredForgotten = [];
+    private readonly List<(RoleAddress From, ReceiptQuery Query)> _queries = [];
+    private TimeSpan _fenceAt = TimeSpan.MinValue;
     private TimeSpan _storeForgottenAt = TimeSpan.MinValue;
     private long _latestTimestamp;
 
@@ -63,14 +65,31 @@ internal partial class ParticipantRole
             _attempts[request.Key] = branch;
     }
 
-    private void OnReceiptQuery(RoleAddress from, ReceiptQuery query, Effects effects)
+    /// <summary>Queries that follow a fencing write closely share the next one, so that a burst does not fill the journal.</summary>
+    private void OnReceiptQuery(TimeSpan now, RoleAddress from, ReceiptQuery query, Effects effects)
     {
-        var receipt = Receipts.Find(query.Key);
-        if (receipt is null && AttemptOf(query.Key) is { IsInDoubt: true })
-            return; // the client asks again
-        if (receipt is null && query.IsFenced)
+        if (_queries.Count < _settings.MaxActive)
+            _queries.Add((from, query));
+        if (now >= _fenceAt || (_queries.Count == 1 && !NeedsFence(query)))
+            AnswerQueries(now, effects);
+        else if (_queries.Count == 1)
+            effects.Remind(_fenceAt - now, new QueriesDue());
+    }
+
+    private bool NeedsFence(ReceiptQuery query) => query.IsFenced && Receipts.Find(query.Key) is null;
+
+    private void AnswerQueries(TimeSpan now, Effects effects)
+    {
+        _queries.RemoveAll(q => Receipts.Find(q.Query.Key) is null && AttemptOf(q.Query.Key) is { IsInDoubt: true }); // they are repeated
+        if (_queries.Exists(q => NeedsFence(q.Query)))
+        {
             Store(new ParticipantStarted(), effects);
-        effects.SendWhenDurable(from, new ReceiptReport(query.Client, query.Number, receipt));
+            _fenceAt = now + (_settings.RetryInterval / 4);
+        }
+
+        foreach (var (from, query) in _queries.Distinct())
+            effects.SendWhenDurable(from, new ReceiptReport(query.Client, query.Number, Receipts.Find(query.Key)));
+        _queries.Clear();
     }
 
     /// <summary>Saves a row. After a crash meanwhile, the participant only acknowledges the commit once more.</summary>

@@ -110,7 +110,10 @@ internal partial class ParticipantRole : IRole
                 StoreForgotten(effects);
                 break;
             case ReceiptQuery query:
-                OnReceiptQuery(from, query, effects);
+                OnReceiptQuery(now, from, query, effects);
+                break;
+            case QueriesDue:
+                AnswerQueries(now, effects);
                 break;
             default:
                 RouteToBranches(now, from, message, effects);

@@ -23,6 +23,8 @@ internal class RequestClient(ClientSettings settings)
     // One message may be lost. A target that leaves two unanswered counts as silent.
     private const int MaxUnanswered = 2;
 
+    private const int MaxLookupsPerInterval = 128;
+
     private readonly SortedDictionary<long, Pending> _pending = [];
 
     private sealed class Pending(IReadOnlyList<RequestTarget> questions, TimeSpan deadline)
@@ -94,7 +96,7 @@ internal class RequestClient(ClientSettings settings)
                 _pending.Remove(number);
                 effects.Tell(new NotReplied(number, pending.WasOverloaded));
             }
-            else if (now - pending.SentAt >= settings.RetryInterval)
+            else if (now - pending.SentAt >= RetryIntervalOf(pending))
             {
                 if (IsSilent(pending.Unanswered))
                     pending.AskNext();
@@ -105,6 +107,11 @@ internal class RequestClient(ClientSettings settings)
 
     /// <summary>Whether to switch to the next target after this number of unanswered requests.</summary>
     protected virtual bool IsSilent(int unanswered) => unanswered >= MaxUnanswered;
+
+    // Thousands of calls may wait for a participant that is down. Their repeats together must not overload the cluster.
+    private TimeSpan RetryIntervalOf(Pending pending) => pending.Current.Request is AtomicCommit.Requests.GetReceipt
+        ? Math.Max(1, _pending.Count / MaxLookupsPerInterval) * settings.RetryInterval
+        : settings.RetryInterval;
 
     private static void Send(TimeSpan now, Pending pending, Effects effects)
     {

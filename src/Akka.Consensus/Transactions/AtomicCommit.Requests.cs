@@ -19,6 +19,7 @@ public sealed partial class AtomicCommit
     private const int MaxIdPrefix = 100;
 
     private readonly SerialBlocks _serials;
+    private readonly AttemptSlots _slots;
 
     internal RequestTags Tags { get; } = new();
 
@@ -47,10 +48,19 @@ public sealed partial class AtomicCommit
         while (step is Step.Attempt next)
         {
             await Task.Delay(next.Delay, cancellationToken).ConfigureAwait(false);
-            attempt = await PlaceAttemptAsync(request, execution, cancellationToken).ConfigureAwait(false);
-            begun(new InDoubt(attempt, request));
-            var reply = await RunAttemptAsync(attempt, request, next, execution.Remaining(Clock.Now), cancellationToken)
+            var (slot, refusal) = await _slots.EnterAsync(request.Participants, execution.Remaining(Clock.Now), cancellationToken)
                 .ConfigureAwait(false);
+            if (refusal is not null)
+                return await RefuseAsync(request, refusal, cancellationToken).ConfigureAwait(false);
+            Core.IReply? reply;
+            using (slot)
+            {
+                attempt = await PlaceAttemptAsync(request, execution, cancellationToken).ConfigureAwait(false);
+                begun(new InDoubt(attempt, request));
+                reply = await RunAttemptAsync(attempt, request, next, execution.Remaining(Clock.Now), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
             if (reply is Outcome { Details: [_, ..] details })
             {
                 Tags.Observe(details.Max(detail => detail.Timestamp));
@@ -76,6 +86,15 @@ public sealed partial class AtomicCommit
         var step = await LookUpAsync(request, execution, execution.Find(Clock.Now), cancellationToken).ConfigureAwait(false);
         return step is Step.NotFound ? null : OutcomeOf(request, step) ?? throw new ConsensusUnavailableException(
             $"The outcome of {request.Id} is not known. A participant is in doubt about it, or did not respond in time. Ask again.");
+    }
+
+    /// <summary>An earlier call may have committed the request, so it counts as aborted only after one brief lookup.</summary>
+    private async Task<TransactionOutcome> RefuseAsync(CallerRequest request, Abort refusal, CancellationToken cancellationToken)
+    {
+        var execution = NewExecution(request, TimeSpan.Zero);
+        var step = await LookUpAsync(request, execution, execution.OnAbort(Clock.Now, refusal), cancellationToken).ConfigureAwait(false);
+        return OutcomeOf(request, step)
+            ?? throw new ConsensusOverloadedException($"This call of {request.Id} did not run. {refusal.Reason}");
     }
 
     private Execution NewExecution(CallerRequest request, TimeSpan timeout) =>

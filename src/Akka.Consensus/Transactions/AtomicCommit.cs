@@ -42,6 +42,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
 
         _requests = Requests.Get(system);
         _serials = new SerialBlocks(FetchSerialsAsync);
+        _slots = new AttemptSlots(Settings);
     }
 
     private sealed record Preference(NodeId Voter, TimeSpan Until);

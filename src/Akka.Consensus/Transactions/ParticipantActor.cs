@@ -324,7 +324,8 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         }
         catch (Exception unfit) when (unfit is not (InvariantException or EntityStateException))
         {
-            _log.Warning("{0} refuses transaction {1}: {2}", PersistenceId, prepare.Transaction.Id, unfit.Message);
+            _log.Warning("{0} refuses transaction {1}: {2} ({3} in {4})", PersistenceId, prepare.Transaction.Id, unfit.Message,
+                unfit.GetType().Name, $"{unfit.TargetSite?.DeclaringType?.Name}.{unfit.TargetSite?.Name}");
             Reject(prepare.Transaction.Id, AbortCause.Failed, unfit.Message);
         }
     }

@@ -13,6 +13,20 @@ public sealed class ReceiptsSpec
     private long _serial;
 
     [Fact]
+    public void A_burst_of_queries_should_share_a_write_that_follows_them()
+    {
+        var (entity, effects) = (NewEntity(Settings), new Effects());
+        for (var key = 0u; key < 100; key++)
+            entity.Receive(TimeSpan.Zero, Voter, new ReceiptQuery(new ClientId("c"), key, key, IsFenced: true), effects);
+        var reminder = Assert.Single(effects.Items.Select(e => e.Message).OfType<Reminder>());
+        effects.Clear();
+
+        entity.Receive(reminder.Delay, Voter, reminder.Message, effects);
+
+        Assert.Equal([EffectKind.Persist, .. Enumerable.Repeat(EffectKind.SendWhenDurable, 99)], effects.Items.Select(e => e.Kind));
+    }
+
+    [Fact]
     public void A_busy_entity_should_remember_an_id_for_the_whole_retention()
     {
         var (entity, moved) = (NewEntity(Settings), NewEntity(Settings));

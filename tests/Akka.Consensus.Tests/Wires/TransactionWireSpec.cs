@@ -173,7 +173,7 @@ public sealed class TransactionWireSpec : IDisposable
     [Fact(DisplayName = "Every message that leaves its node, and every event, should have a sample here")]
     public void Every_message_and_event_should_have_a_sample()
     {
-        IMessage[] reminders = [new WoundsDue(), new ForgettingDue()];
+        IMessage[] reminders = [new WoundsDue(), new ForgettingDue(), new QueriesDue()];
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent.Concat(reminders).ToArray()));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Stored));
     }

@@ -87,7 +87,8 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     /// <summary>Whether a receipt with the request's id is for the same operations.</summary>
     protected virtual bool IsOwn(Receipt receipt) => IgnoresDigest || receipt.Digest == _request.Digest;
 
-    private Step OnAbort(TimeSpan now, Abort abort)
+    /// <summary>An attempt was aborted, or could not begin.</summary>
+    public Step OnAbort(TimeSpan now, Abort abort)
     {
         _abort = abort;
         if (abort.Cause == AbortCause.Conflict)

@@ -47,3 +47,6 @@ internal sealed record WoundsDue : IMessage;
 
 /// <summary>A participant's reminder to store the forgotten transactions that no later vote has stored.</summary>
 internal sealed record ForgettingDue : IMessage;
+
+/// <summary>A participant's reminder to answer the queries that wait for a fencing write.</summary>
+internal sealed record QueriesDue : IMessage;
