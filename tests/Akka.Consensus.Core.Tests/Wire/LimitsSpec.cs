@@ -55,7 +55,8 @@ public sealed class LimitsSpec
 
         var unbounded = seen.Except(refused)
             .Where(f => !free.Contains(Kinds.Of(f)) && !f.EndsWith("operation.serializer", StringComparison.Ordinal)
-            && !f.EndsWith("operations.serializer", StringComparison.Ordinal) && !f.EndsWith("result.serializer", StringComparison.Ordinal));
+            && !f.EndsWith("operations.serializer", StringComparison.Ordinal)
+            && !f.EndsWith("result.serializer", StringComparison.Ordinal));
         Assert.DoesNotContain(unbounded, f => Kinds.Of(f) is not "optional message");
     }
 
