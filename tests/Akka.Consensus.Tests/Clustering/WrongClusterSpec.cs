@@ -61,7 +61,8 @@ public sealed class WrongClusterSpec : ClusteredHosts
         CoordinatedShutdown.Get(restored.System()).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "delay", () => mayStop.Task);
         var id = Consensus.Get(restored.System()).Settings.NodeId;
         ClusterOf(restored).Join(ClusterOf(client).SelfAddress);
-        await UntilAsync(() => MemberState.Of(restored.System()).DownReason is not null);
+        await UntilAsync(() => MemberState.Of(restored.System()).DownReason is not null,
+            () => $"{JoinCheck.Of(restored.System()).Describe()}; {string.Join("; ", Warnings)}");
 
         // A client repeats an unanswered request through the gateway.
         var locks = client.System().WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();

@@ -59,7 +59,10 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
         // A node that a restore has stopped must not turn its successor away.
         if (!hasContacts && (!consensus.IsVoter || consensus.Failed.IsCompleted))
             return own with { FollowsCluster = true };
-        var stamp = !hasContacts && identity.Membership.IsKnown ? identity.Stamp : ClientTransports.Get(system).Transport.Stamp;
+
+        // Until a node has read its journal, its client accepts the responses of any group.
+        var isFromJournal = !hasContacts && (identity.Stamp is null || identity.Membership.IsKnown);
+        var stamp = isFromJournal ? identity.Stamp : ClientTransports.Get(system).Transport.Stamp;
         return own with { Group = stamp?.Group, Lineage = stamp?.Lineage ?? 0, IsDrill = identity.IsDrill };
     }
 
