@@ -130,7 +130,7 @@ public sealed partial class DocsSpec
         static IEnumerable<string> Keys(HoconObject section) => section.Items.SelectMany(item =>
             !item.Value.IsObject() ? [item.Key] : IsAkkas(item.Value.GetObject()) ? [] : Keys(item.Value.GetObject()));
 
-        var page = Page("docs/configuration.md");
+        var page = Page("docs/reference/configuration.md");
 
         Assert.All(Keys(Consensus.DefaultConfig().GetConfig("akka.consensus").Root.GetObject()),
             key => Assert.Contains(key + "`", page, StringComparison.Ordinal));
@@ -139,7 +139,7 @@ public sealed partial class DocsSpec
     [Fact(DisplayName = "The manual's HOCON for singletons and shards should be what WithConsensusClustering sets")]
     public void The_configuration_of_leases_should_be_that_of_the_hosting_call()
     {
-        var config = ConfigurationFactory.ParseString(Page("docs/leases.md").Split("```hocon")[1].Split("```")[0]);
+        var config = ConfigurationFactory.ParseString(Page("docs/reference/clustering.md").Split("```hocon")[1].Split("```")[0]);
         var set = ConsensusClusteringExtensions.SettingsOver(Config.Empty);
 
         Assert.Equal(Lines(set), Lines(config));
