@@ -219,7 +219,7 @@ public sealed class TelemetrySpec
         };
         listener.Start();
 
-        var rows = DocsSpec.Page("docs/operations/monitoring.md").Split("\n## Metrics\n")[1].Split("\n## ")[0].Split('\n')
+        var rows = DocsSpec.Page("docs/reference/metrics.md").Split("\n## Metrics\n")[1].Split("\n## ")[0].Split('\n')
             .Where(l => l.StartsWith("| `akka", StringComparison.Ordinal));
 
         Assert.Equal(instruments.Order(StringComparer.Ordinal), rows.Select(r => r.Split('`')[1]).Order(StringComparer.Ordinal));

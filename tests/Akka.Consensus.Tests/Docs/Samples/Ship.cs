@@ -10,7 +10,7 @@ internal static partial class Samples
         // sample begin
         await using LockHandle held = await locks.Get("orders/42").AcquireAsync(TimeSpan.FromSeconds(5), cancellationToken);
 
-        await orders.ShipAsync(42, held.Token, held.Lost);        // refuses a lower token; stops when the lock is lost
+        await orders.ShipAsync(42, held.Token, held.Lost);        // your own code; Lost is a CancellationToken
         // sample end
     }
 }
