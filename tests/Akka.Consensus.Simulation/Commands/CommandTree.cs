@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Simulation.Downing;
+using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Log.Hostile;
 using Akka.Consensus.Simulation.Log.Runs;
 using Akka.Consensus.Simulation.Members;
@@ -13,9 +14,7 @@ using Akka.Consensus.Simulation.Transactions.Requests;
 namespace Akka.Consensus.Simulation.Commands;
 
 /// <summary>
-/// The command line: <c>run</c>, <c>replay</c>, <c>shrink</c>, <c>verify</c>, <c>mutants</c>, <c>check</c>, <c>fuzz</c>, <c>explore</c>,
-/// <c>registers</c>, <c>transactions</c>, <c>hostile</c>, <c>together</c>, <c>members</c> and <c>downing</c>. The exit code is 1 if a check
-/// fails, 64 if the command line is wrong, and 130 if the work was interrupted.
+/// The command line. The exit code is 1 if a check fails, 64 if the command line is wrong, and 130 if the work was interrupted.
 /// </summary>
 internal static class CommandTree
 {
@@ -42,20 +41,28 @@ internal static class CommandTree
         root.Add(CheckCommand.Create());
         root.Add(FuzzCommand.Create(output));
         root.Add(ExploreCommand.Create());
-        root.Add(new SubjectCommands(new RegistersSubject(), output)
-            .All("Runs single-decree Paxos, many registers at once, in many seeds; fails on a violation"));
-        root.Add(Transactions(output).All("Runs atomic commit in many seeds; fails on a violation"));
-        root.Add(new SubjectCommands(new RequestsSubject(), output)
-            .All("Runs transactions that wait, return results and are repeated, in many seeds; fails on a violation"));
-        root.Add(new SubjectCommands(new HostileSubject(), output)
-            .All("Runs the log beside malicious clients, in many seeds; fails if a voter stops, or an honest client loses anything"));
-        root.Add(new SubjectCommands(new TogetherSubject(), output)
-            .All("Runs the log, registers and transactions on the same nodes, in many seeds; fails on a violation"));
-        root.Add(new SubjectCommands(new MembersSubject(), output)
-            .All("Changes the members under load, and restores lost groups, in many seeds; fails on a violation"));
-        root.Add(new SubjectCommands(new DowningSubject(), output)
-            .All("Runs the downing rule of an Akka cluster under crashes and dead links, in many seeds; fails on a violation"));
+        List<Subject> subjects = [log.Subject];
+        AddCampaign(new SubjectCommands(new RegistersSubject(), output),
+            "Runs single-decree Paxos, many registers at once, in many seeds; fails on a violation");
+        AddCampaign(Transactions(output), "Runs atomic commit in many seeds; fails on a violation");
+        AddCampaign(new SubjectCommands(new RequestsSubject(), output),
+            "Runs transactions that wait, return results and are repeated, in many seeds; fails on a violation");
+        AddCampaign(new SubjectCommands(new HostileSubject(), output),
+            "Runs the log beside malicious clients, in many seeds; fails if a voter stops, or an honest client loses anything");
+        AddCampaign(new SubjectCommands(new TogetherSubject(), output),
+            "Runs the log, registers and transactions on the same nodes, in many seeds; fails on a violation");
+        AddCampaign(new SubjectCommands(new MembersSubject(), output),
+            "Changes the members under load, and restores lost groups, in many seeds; fails on a violation");
+        AddCampaign(new SubjectCommands(new DowningSubject(), output),
+            "Runs the downing rule of an Akka cluster under crashes and dead links, in many seeds; fails on a violation");
+        root.Add(OraclesCommand.Create(subjects, output));
         return root;
+
+        void AddCampaign(SubjectCommands commands, string description)
+        {
+            root.Add(commands.All(description));
+            subjects.Add(commands.Subject);
+        }
     }
 
     private static SubjectCommands Transactions(TextWriter output)

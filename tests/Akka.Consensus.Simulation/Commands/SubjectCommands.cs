@@ -18,6 +18,8 @@ internal sealed class SubjectCommands(Subject subject, TextWriter output, IReadO
     {
     }
 
+    public Subject Subject => subject;
+
     /// <summary>The campaign command, with all other commands as subcommands.</summary>
     public Command All(string description)
     {
