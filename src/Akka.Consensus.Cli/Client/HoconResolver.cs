@@ -8,6 +8,10 @@ namespace Akka.Consensus.Cli;
 /// Makes a configuration of a file's assignments. A substitution stands for a key of the file, or else for an environment variable. Akka's
 /// own keys get the grammar of durations and switches that ours have.
 /// </summary>
+/// <remarks>
+/// Three forms are refused: <c>${copy.key}</c> after <c>copy = ${original}</c>, <c>${copy}</c> after a further <c>copy.key = 1</c>, and a
+/// field of an object in a list whose only value is an unset <c>${?NAME}</c>. Write <c>${original.key}</c> or the value instead.
+/// </remarks>
 internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<string, string?> variables)
 {
     private const int MaxLength = 1024 * 1024;

@@ -12,6 +12,8 @@ namespace Akka.Consensus.Clustering.Workarounds;
 /// A wrong decision has the effect of a TCP reset: messages in flight are lost, and system messages are sent again. Akka's public
 /// <c>Quarantine</c> is not used, because it discards the sequence numbers of system messages, and the peer would quarantine this node.
 /// </para>
+/// <para>Akka also leaves a connection without a reader if a restarted process is still in its handshake, or is just connecting, when the
+/// cluster removes its predecessor.</para>
 /// </remarks>
 /// <param name="peers">The addresses of members and possible voters; null when this process is about to exit.</param>
 /// <param name="hasOurProvider">Whether the cluster uses our downing provider.</param>
