@@ -8,6 +8,8 @@ namespace Akka.Consensus.Core.Locks;
 /// <remarks>
 /// The cost of a change does not depend on the number of holders and waiters. One log entry can release all locks of a session and grant
 /// them to many waiters.
+/// This class defines which modes are compatible. A new <see cref="LockMode"/> also needs higher limits for the fields <c>mode</c> in
+/// consensus.proto, a name in Inspection/Words.cs, and the simulator's ReferenceQueues, ReferenceLocks and RandomAcquires.
 /// </remarks>
 internal sealed class NamedLock(string name, int permits)
 {

@@ -6,6 +6,9 @@ namespace Akka.Consensus.Core.Members;
 /// <remarks>
 /// The host of a stopped learner is where an operator would try out a backup. So a learner's place counts only after an outage of the
 /// quorum that is longer than an election or a restart.
+/// <para>Restores of one lineage are ordered by their epoch, and then by their time. Only the node on which the operator restored counts,
+/// not one that it has added, and only while the replaced member does not respond elsewhere. The shell records the decision in the data
+/// directory, because the old nodes would otherwise be a majority again after a restart.</para>
 /// </remarks>
 internal sealed class Supersession(VoterTimes times)
 {

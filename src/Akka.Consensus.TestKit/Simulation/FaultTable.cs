@@ -25,6 +25,11 @@ internal enum Measure
 internal sealed record FaultRow(Fault Fault, Measure Measure, int Share = 0, long Mildest = 0, long Hardest = 0);
 
 /// <summary>All faults, with their frequencies and intensities.</summary>
+/// <remarks>
+/// A new value of <see cref="Fault"/> needs a row at the same position. Its effect belongs in the simulator's DiskFaults, LinkFaults or
+/// ProcessFaults, and FaultInjector schedules it. A fault of single messages or writes belongs in Network or Disk instead. The log, the
+/// registers and the transactions then all get it. Three-phase commit gets only the faults in TransactionsPlan.Timely.
+/// </remarks>
 internal static class FaultTable
 {
     private const long Ms = Schedule.Millisecond;

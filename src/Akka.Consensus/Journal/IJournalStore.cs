@@ -6,6 +6,14 @@ namespace Akka.Consensus.Journal;
 /// The place of a voter's journal and snapshots. It is checked before the node votes, and locked against other processes until it is
 /// disposed.
 /// </summary>
+/// <remarks>
+/// <para>The safety of the log depends on four properties of a store. A write returns only when it is durable. Only one process uses the
+/// store, and one that has lost it cannot write (JournalHold, WriteFence). A changed, missing or older row is detected at the start
+/// (RowChain, HighWaterMark). IsDamage distinguishes damaged content from a transient failure, such as a full disk.</para>
+/// <para>A new database implements this interface, as PostgresStore does with SqlJournalTable and SqlSnapshotTable, and is opened in
+/// JournalExtension. A new file in the data directory implements IEmbeddedJournal, as JournalLog does, and is opened in EmbeddedStore. Its
+/// snapshots stay in SQLite. Add the name of either to JournalSettings and reference.conf.</para>
+/// </remarks>
 internal interface IJournalStore : IDisposable
 {
     /// <summary>The journal's rows.</summary>

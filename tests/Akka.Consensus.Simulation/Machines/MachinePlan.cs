@@ -49,6 +49,10 @@ internal enum Trouble
 }
 
 /// <summary>The randomly drawn parameters of the application's state machines in a run. Times are in microseconds.</summary>
+/// <remarks>
+/// The campaigns <c>run</c> and <c>hostile</c> have only troubles that need no operator. In <c>members</c>, an operator does what the
+/// reports advise, and all copies must then be equal and serve. A1 and A6 to A8 apply only to calm runs.
+/// </remarks>
 /// <param name="Trouble">What goes wrong.</param>
 /// <param name="IsEverywhere">Whether that concerns all nodes, or one.</param>
 /// <param name="From">When it begins.</param>
