@@ -9,7 +9,7 @@ internal static partial class Samples
     public static async Task<bool> MoveAsync(ActorSystem system, IActorRef accounts, string requestId)
     {
         // sample begin
-        var transfer = AtomicCommit.Get(system).Begin(new() { Id = requestId });      // safe to retry with the same id
+        var transfer = AtomicCommit.Get(system).Begin(new() { Id = requestId });
         transfer.EnlistEntity(accounts, "bob", new Deposit(-40));
         transfer.EnlistEntity(accounts, "ada", new Deposit(40));
         var outcome = await transfer.ExecuteAsync(TimeSpan.FromSeconds(30));
