@@ -16,6 +16,18 @@ internal sealed record Goods(string Article, int Quantity)
 internal sealed record Deposit(int Coins);
 
 /// <summary>Changes the stock and the wallets in transactions. A request takes effect once for its key, on whichever replica.</summary>
+/// <remarks>
+/// The status of a response, and what happens if the request is repeated with the same key within 10 minutes:
+/// <code>
+/// 200  done                                              gets the same answer
+/// 409  too few articles or coins                         gets the same answer
+/// 400  the request is invalid                            fails again
+/// 422  the customer has used the key with another body   fails again
+/// 500  a participant failed                              is safe
+/// 503  the group is overloaded, or no voter responds     is safe
+/// 504  no answer within 30 s                             is safe
+/// </code>
+/// </remarks>
 internal sealed class Orders(ActorSystem system, IRequiredActor<Ledger> ledgers)
 {
     private const long Price = 3;

@@ -5,6 +5,16 @@ using Akka.Consensus.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Shop;
+using Shop.Launcher;
+
+if (args is ["cluster", .. var options])
+{
+    Environment.ExitCode = await LocalCluster.RunAsync(options);
+    return;
+}
+
+if (args is [Replica.Marker, ..])
+    Replica.ExitWithLauncher();
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationOptions
 {

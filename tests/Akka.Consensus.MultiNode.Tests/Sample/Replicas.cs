@@ -12,7 +12,7 @@ internal sealed partial class Replicas : IAsyncDisposable
 {
     public const int Count = 3;
 
-    private static readonly string Executable = Path.Combine(AppContext.BaseDirectory, "Akka.Consensus.Sample");
+    public static readonly string Executable = Path.Combine(AppContext.BaseDirectory, "Akka.Consensus.Sample");
 
     private static readonly SearchValues<string> AboutLinks =
         SearchValues.Create(["Downing", "Stopping the host", "with token", "quarantin", "Welcome from"],

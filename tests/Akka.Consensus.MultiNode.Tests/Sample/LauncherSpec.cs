@@ -1,0 +1,41 @@
+using System.Net;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.Sample;
+
+/// <summary>The sample shop's command <c>cluster</c>.</summary>
+[Trait("Tier", "gate")]
+public sealed class LauncherSpec
+{
+    private static readonly string[] Names = ["shop-0", "shop-1", "shop-2"];
+
+    [Fact(DisplayName = "The launcher should report a failover, keep serving the console, and leave no replica behind when it is killed")]
+    public async Task The_launcher_should_report_a_failover()
+    {
+        var (folder, port) = (Directory.CreateTempSubdirectory("akka-consensus-"), FreePorts.Take(7));
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
+        await using var launcher = Launch();
+        await Task.WhenAll(Names.Select(name => launcher.SaidAsync($"{name} is ready.")));
+        var host = Names.Single((await launcher.SaidAsync("The singleton runs on")).Contains);
+
+        await using var second = Launch();
+        Assert.Equal(1, await second.EndAsync());
+        await second.SaidAsync($"Port {port} is not available");
+
+        await launcher.WriteLineAsync($"kill {host}");
+        await launcher.SaidAsync($"{host} has exited");
+        Assert.Equal(HttpStatusCode.OK, (await http.GetAsync($"http://127.0.0.1:{port + 3}/console.css")).StatusCode);
+        await launcher.WriteLineAsync($"start {host}");
+        await launcher.SaidAsync("The singleton has moved to");
+        await UntilAsync(() => launcher.Lines.Count(line => line == $"{host} is ready.") == 2, () => $"{launcher}");
+        Assert.Contains(host, await http.GetStringAsync($"http://127.0.0.1:{port + 3}"), StringComparison.Ordinal);
+
+        Assert.Equal(3, FolderProcesses.On(folder.FullName).Count(id => id != launcher.Id));
+        await launcher.KillAsync();
+        await UntilAsync(() => FolderProcesses.On(folder.FullName) is []);
+        folder.Delete(recursive: true);
+
+        LoggedProcess Launch() => LoggedProcess.Start(Replicas.Executable,
+            "cluster", "--http-port", $"{port}", "--akka-port", $"{port + 4}", "--data", folder.FullName);
+    }
+}
