@@ -13,6 +13,9 @@ public sealed partial class DocsSpec
 {
     private const string Quotation = "// From ";
 
+    // Petabridge.Cmd is not a dependency of this repository.
+    private const string Uncompiled = "// Not compiled. Packages: Petabridge.Cmd.Host\n";
+
     private static readonly string Root = Repository.Root;
 
     private static readonly string[] TopFolders = ["src", "tests", "docs", "hocon", ".ci"];
@@ -22,7 +25,11 @@ public sealed partial class DocsSpec
     private static readonly string[] PackageReadmes =
         [.. Directory.EnumerateDirectories(Path.Combine(Root, "src")).SelectMany(project => Find(project, "README.md"))];
 
-    private static readonly string[] Files = ["README.md", .. Pages, .. PackageReadmes];
+    private static readonly string[] Files = ["README.md", .. Pages, .. PackageReadmes, .. Find(".github", "*.md")];
+
+    // Only the second project references ASP.NET Core.
+    private static readonly string[] SampleFolders =
+        ["tests/Akka.Consensus.Tests/Docs/Samples", "tests/Akka.Consensus.MultiNode.Tests/Docs/Samples"];
 
     private static IEnumerable<string> Blocks =>
         Files.SelectMany(file => Page(file).Split("```csharp\n").Skip(1)).Select(block => block.Split("\n```")[0]);
@@ -32,19 +39,23 @@ public sealed partial class DocsSpec
     [Fact(DisplayName = "The manual's code should be the code that is compiled here, with its packages and using lines, and all be shown")]
     public void The_code_should_be_the_code_that_is_compiled_here()
     {
-        var compiled = Find("tests/Akka.Consensus.Tests/Docs/Samples", "*.cs").Select(SampleIn).ToHashSet(StringComparer.Ordinal);
+        var compiled = SampleFolders.SelectMany(folder => Find(folder, "*.cs")).Select(SampleIn).ToHashSet(StringComparer.Ordinal);
 
-        var shown = Blocks.Where(block => !block.StartsWith(Quotation, StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
+        var shown = Blocks.Except(BlocksWith(Quotation)).Except(BlocksWith(Uncompiled)).ToHashSet(StringComparer.Ordinal);
 
         Assert.All(shown, sample => Assert.StartsWith("// Packages: ", sample, StringComparison.Ordinal));
         Assert.Empty(shown.Except(compiled));
         Assert.Empty(compiled.Except(shown));
     }
 
+    [Fact(DisplayName = "The one block that is not compiled should use nothing of this library")]
+    public void The_uncompiled_block_should_not_use_this_library() =>
+        Assert.DoesNotContain("Akka.Consensus", Assert.Single(BlocksWith(Uncompiled)), StringComparison.Ordinal);
+
     [Fact(DisplayName = "What the manual quotes from a file should be in that file")]
     public void A_quotation_should_be_in_its_file()
     {
-        var quoted = Blocks.Where(block => block.StartsWith(Quotation, StringComparison.Ordinal)).Select(b => b.Split('\n', 2)).ToList();
+        var quoted = BlocksWith(Quotation).Select(b => b.Split('\n', 2)).ToList();
 
         Assert.NotEmpty(quoted);
         Assert.All(quoted, block => Assert.Contains(block[1], Page(block[0][Quotation.Length..]), StringComparison.Ordinal));
@@ -82,21 +93,19 @@ public sealed partial class DocsSpec
     public void A_packages_README_should_have_no_relative_link() => Assert.Empty(PackageReadmes.SelectMany(LinksOf));
 
     [Fact(DisplayName = "Every link of the manual to a file or a heading should lead there")]
-    public void Every_link_should_lead_there()
-    {
-        foreach (var file in Files)
-        {
-            foreach (var link in LinksOf(file))
-            {
-                var (path, heading) = (link.Split('#')[0], link.Split('#').ElementAtOrDefault(1));
-                var target = path.Length == 0
-                    ? Path.Combine(Root, file)
-                    : Path.GetFullPath(Path.Combine(Root, Path.GetDirectoryName(file)!, path));
-                Assert.True(Path.Exists(target), $"{file}: {link}");
-                Assert.True(heading is null || HeadingsOf(target).Contains(heading), $"{file}: {link}");
-            }
-        }
-    }
+    public void Every_link_should_lead_there() => Assert.Empty(
+        from file in Files
+        from link in LinksOf(file)
+        where !IsTarget(link.StartsWith('#') ? file + link : Path.Combine(Path.GetDirectoryName(file)!, link))
+        select $"{file}: {link}");
+
+    [Fact(DisplayName = "Every page and heading that a message, a comment or a script names should exist")]
+    public void Every_page_named_outside_the_manual_should_exist() => Assert.Empty(
+        from file in TopFolders.Where(folder => folder != "docs").SelectMany(Tracked).Append("/docker-compose.yml")
+        where IsSource(file)
+        from match in PageName().Matches(Page(file[1..]))
+        where !IsTarget(match.Value)
+        select $"{file}: {match.Value}");
 
     [Fact(DisplayName = "Every path and every spec that the manual names in backticks should exist")]
     public void Every_path_and_spec_should_exist()
@@ -151,6 +160,19 @@ public sealed partial class DocsSpec
                 .Order(StringComparer.Ordinal);
     }
 
+    private static IEnumerable<string> BlocksWith(string start) => Blocks.Where(block => block.StartsWith(start, StringComparison.Ordinal));
+
+    // The sample shop keeps its data in its project's folder, and locks those files while it runs.
+    private static bool IsSource(string file) => !file.StartsWith("/src/Akka.Consensus.Sample/shop", StringComparison.Ordinal)
+        && !file.Contains("/TestResults/", StringComparison.Ordinal);
+
+    /// <summary>Whether a path from the top of the repository exists, and the heading after its #, if it has one.</summary>
+    private static bool IsTarget(string link)
+    {
+        var (path, heading) = (Path.GetFullPath(link.Split('#')[0], Root), link.Split('#').ElementAtOrDefault(1));
+        return Path.Exists(path) && (heading is null || HeadingsOf(path).Contains(heading));
+    }
+
     private static string[] Find(string folder, string pattern, SearchOption depth = SearchOption.TopDirectoryOnly) =>
     [
         .. Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, depth)
@@ -162,15 +184,17 @@ public sealed partial class DocsSpec
         .Concat(Directory.EnumerateDirectories(Path.Combine(Root, folder)).Where(d => Path.GetFileName(d) is not ("bin" or "obj"))
             .SelectMany(Tracked));
 
-    /// <summary>What a page shows of a sample's file: the lines before its namespace, and those between its two marks.</summary>
+    /// <summary>What a page shows of a sample's file: the lines before its namespace, and those between each pair of marks.</summary>
     private static string SampleIn(string file)
     {
-        var source = Page(file).Split('\n');
-        var begin = Array.FindIndex(source, line => line.EndsWith("// sample begin", StringComparison.Ordinal));
-        var end = Array.FindIndex(source, line => line.EndsWith("// sample end", StringComparison.Ordinal));
-        var indent = source[begin].IndexOf("//", StringComparison.Ordinal);
-        return string.Join('\n', source.TakeWhile(line => !line.StartsWith("namespace ", StringComparison.Ordinal))
-            .Concat(source[(begin + 1)..end].Select(line => line.Length > indent ? line[indent..] : "")));
+        var source = Page(file);
+        var marked =
+            from part in MarkedPart().Matches(source)
+            let indent = part.Groups["indent"].Length
+            from line in part.Groups["code"].Value.Split('\n')
+            select line.Length > indent ? line[indent..] : "";
+        var header = source.Split('\n').TakeWhile(line => !line.StartsWith("namespace ", StringComparison.Ordinal));
+        return string.Join('\n', header.Concat(marked));
     }
 
     /// <summary>The relative links of a file.</summary>
@@ -181,6 +205,12 @@ public sealed partial class DocsSpec
     private static IEnumerable<string> HeadingsOf(string path) => File.ReadAllLines(path).Where(l => l.StartsWith('#'))
         .Select(l => l.TrimStart('#').Trim().ToLowerInvariant().Replace(' ', '-'))
         .Select(l => string.Concat(l.Where(c => char.IsLetterOrDigit(c) || c is '-' or '_')));
+
+    [GeneratedRegex(@"(?<indent> *)// sample begin\n(?<code>.*?)\n *// sample end", RegexOptions.Singleline)]
+    private static partial Regex MarkedPart();
+
+    [GeneratedRegex(@"\bdocs/[\w/-]+\.md(#[\w-]+)?")]
+    private static partial Regex PageName();
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
     private static partial Regex Links();
