@@ -28,6 +28,12 @@ public static class Program
             return 0;
         }
 
+        if (arguments is [Docs.LaptopSpec.Command, .. var options])
+        {
+            await Manual.Laptop.RunAsync(options);
+            return 0;
+        }
+
         if (arguments is not [HostApplication.Command, .. var settings])
         {
             await Console.Error.WriteLineAsync("run these tests with `dotnet test`");

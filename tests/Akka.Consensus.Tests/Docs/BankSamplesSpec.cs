@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Tests.Hosting;
@@ -98,13 +99,16 @@ public sealed class BankSamplesSpec(Postgres.PostgresServer server) : IAsyncLife
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         string[] settings =
         [
-            $"Name=shop-{node}", "BootstrapNodes=shop-0,shop-1,shop-2", "MaxVoters=5", $"DataDirectory={_folder}/{node}",
+            $"Name=shop-{node}", $"DataDirectory={_folder}/{node}",
             $"Peers={string.Join(',', Enumerable.Range(_port, 3).Select(port => $"127.0.0.1:{port}"))}", "SessionTimeToLive=1m",
             $"Tls:Certificate={_folder}/tls.crt", $"Tls:Key={_folder}/tls.key", $"Tls:Authority={_folder}/ca.crt",
             "GroupKey=the key of this test group", "OperatorSecret=the secret of this test group",
+            $"WitnessDirectory={_folder}/witness",
         ];
-        builder.Configuration.AddCommandLine([.. settings.Select(setting => $"Consensus:{setting}")]);
-        Samples.Production(builder.Services, builder.Configuration, "127.0.0.1");
+        var shown = DocsSpec.Page("docs/start/production.md").Split("```json")[1].Split("```")[0];
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(shown)));
+        builder.Configuration.AddCommandLine(["PublicHostName=127.0.0.1", .. settings.Select(setting => $"Consensus:{setting}")]);
+        Samples.Production(builder.Services, builder.Configuration);
         var host = builder.Build();
         var akka = host.Services.GetRequiredService<AkkaConfigurationBuilder>();
         Samples.AddBank(akka, server.ConnectionTo(_database));

@@ -10,17 +10,17 @@ namespace Manual;
 
 internal static partial class Samples
 {
-    public static void Production(IServiceCollection services, IConfiguration configuration, string hostName)
+    public static void Production(IServiceCollection services, IConfiguration configuration)
     {
         // sample begin
-        services.AddHealthChecks();                               // map them to the path of your readiness probe
+        services.AddHealthChecks();
         services.AddReplicatedLocks();
-        services.AddConsensusSafeStop(TimeSpan.FromMinutes(2));   // a voter stops only when the others can spare it
+        services.AddConsensusSafeStop(TimeSpan.FromHours(1));
         services.AddAkka("shop", akka => akka
-            .WithRemoting("0.0.0.0", 4053, publicHostname: hostName)
+            .WithRemoting("0.0.0.0", 4053, publicHostname: configuration["PublicHostName"])
             .WithClustering(new ClusterOptions { Roles = ["shop"] })
             .WithConsensus(configuration.GetSection("Consensus"))
-            .WithConsensusClustering()                            // downing by the log, and leases
+            .WithConsensusClustering()
             .WithHardenedSerialization()                          // your messages need serializers other than JSON
             .WithConsensusReadinessCheck()
             .WithAkkaClusterReadinessCheck());
