@@ -13,6 +13,25 @@ namespace Akka.Consensus.Tests.Docs;
 /// <summary>The manual's application runs.</summary>
 public sealed class HostSamplesSpec
 {
+    [Fact(DisplayName = "Three of the manual's hosts should bootstrap a group, and grant a lock")]
+    public async Task The_hosts_should_run()
+    {
+        var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+        var port = FreePorts.Take(3);
+        var hosts = Enumerable.Range(0, 3).Select(i => Build(services => Samples.Configure(services, "127.0.0.1", port + i,
+            [.. Enumerable.Range(port, 3).Select(peer => $"127.0.0.1:{peer}")], $"shop-{i}", Path.Combine(folder, $"{i}")))).ToList();
+
+        foreach (var host in hosts)
+            await host.StartAsync();
+
+        await Voting.EachVoterVotesAsync(hosts[0].System());
+        await using (var held = await hosts[2].Services.GetRequiredService<IReplicatedLocks>().Get("a").AcquireAsync(Patience))
+            Assert.True(held.Token.Value > 0);
+        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
+        hosts.ForEach(host => host.Dispose());
+        Directory.Delete(folder, recursive: true);
+    }
+
     [Fact(DisplayName = "The manual's scheduled job should run as it is registered")]
     public async Task The_scheduled_job_should_run()
     {
