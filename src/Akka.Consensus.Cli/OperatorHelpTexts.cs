@@ -4,8 +4,9 @@ namespace Akka.Consensus.Cli;
 internal static class OperatorHelpTexts
 {
     public const string Members = """
-        These commands are for nodes with ids. Nodes with names change their members automatically.
-        First start the new node, with a new id and an empty data directory: akka-consensus node --id node-4 --join
+        These commands are for nodes with ids. Nodes with names change their members automatically:
+        to replace one, start it with the same name and an empty data directory.
+        With ids, first start the new node, with a new id and an empty data directory: akka-consensus node --id node-4 --join
         The node fetches the log before it votes, and the group keeps serving. An id is used only once. Only one change runs at a time. It
         continues if this command is interrupted, and the command can be repeated. To cancel a change, remove the node that it waits for.
         Afterwards, add the new nodes to akka.cluster.seed-nodes and to the clients' contact points. If you use transactions, keep a removed
