@@ -111,7 +111,7 @@ internal static class OperatorHelpTexts
 
         Examples:
           akka-consensus restore monday.backup --id node-11 && akka-consensus up --nodes 3
-          akka-consensus restore monday.backup --drill --appsettings appsettings.json --environment Staging
+          akka-consensus restore monday.backup --drill --name shop-0 --data drill --appsettings appsettings.json --environment Staging
           akka-consensus restore monday.backup --id a --config site.conf --config a.conf --data /var/lib/akka-consensus
 
         Exit codes: 0 success; 1 the file is damaged, or the data directory has a journal; 64 invalid usage or configuration.

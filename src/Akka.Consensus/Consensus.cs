@@ -66,6 +66,12 @@ public sealed class Consensus : IExtension
             if (Peers.Identity.IsDrill)
                 BeginDrill(system, cluster);
         }
+        else if (Settings.ContactPoints.IsEmpty && NodeIdentity.ExistsIn(Settings.DataDirectory))
+        {
+            // Not an error: a client may share its settings and its host with a node.
+            system.ConsensusLog().Warning("This process has no name, so it does not vote, but the data directory '{0}' belongs to a node. "
+                + "If this process is that node, set its Name (akka.consensus.name).", Settings.DataDirectory);
+        }
 
         ReplayFilterCheck.Start(system);
         var active = ActiveTransactions.Get(system);

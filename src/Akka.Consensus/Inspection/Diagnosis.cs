@@ -42,7 +42,7 @@ internal static class Diagnosis
     public static IReadOnlyList<string> NoticesOf(GroupStatus status) =>
         string.Join(", ", status.Members.Where(m => m.MayBootstrap).Select(m => NodeName.Of(new Core.NodeId(m.Id)))) is [_, ..] names
             ? [$"Bootstrapping is still allowed on {names}. Nodes that start with empty data directories could create a second group. "
-                + "Set akka.consensus.join = on (node --join) on every node, in a rolling restart."]
+                + "Set akka.consensus.join = on (the option Join, or node --join) on every node, in a rolling restart."]
             : [];
 
     public static string Of(Contention? contention) => contention switch

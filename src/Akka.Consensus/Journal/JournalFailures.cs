@@ -16,7 +16,7 @@ internal static class JournalFailures
         $"The journal '{journal}' is damaged: {found}. This node must not vote. The group stays available while a majority of its voters "
         + "runs. Do not delete or repair the journal, or replace it with an older copy, because the node would lose its votes. Keep it for "
         + "diagnosis. If this node has a name, move its whole data directory aside, and start it with an empty one. With fixed ids, "
-        + "leave this node stopped. Start a node with --join, a new id and an empty data directory, then run "
+        + "leave this node stopped, start another with --join, a new id and an empty data directory, and run "
         + "`akka-consensus members replace OLD-ID --with NEW-ID`.", cause);
 
     /// <summary>The journal ends earlier than it did before.</summary>

@@ -47,6 +47,9 @@ internal static class NodeIdentity
         }
     }
 
+    /// <summary>Whether a node with a name has used the folder.</summary>
+    public static bool ExistsIn(string folder) => File.Exists(Path.Combine(folder, FileName));
+
     /// <summary>Records that the next start needs a new id.</summary>
     public static void MarkRemoved(string folder, NodeId id) => PrivateAccess.Write(Path.Combine(folder, FileName), $"{id}\n{Removed}\n");
 

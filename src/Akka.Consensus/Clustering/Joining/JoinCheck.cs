@@ -78,6 +78,11 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
             if (await WaitUntilAsync(() => HasJoined).ConfigureAwait(false))
                 await Task.WhenAll(DecideAsync(), FindGroupAsync()).ConfigureAwait(false);
         }
+        catch (Exception failure) when (failure is Journal.JournalException or ConsensusConfigurationException)
+        {
+            // The node has failed to start. The message has its own remedy, and a restart alone would not help.
+            system.ConsensusLog().Error("{0}", Problem = failure.Message);
+        }
         catch (Exception failure)
         {
             if (!Watchdog.IsShuttingDown(system))
