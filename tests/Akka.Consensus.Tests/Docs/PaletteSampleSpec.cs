@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Tests.Hosting;
 using Manual;
@@ -19,6 +20,7 @@ public sealed class PaletteSampleSpec : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await _host.StartAsync();
+        await UntilAsync(() => Consensus.Get(_host.System()).Peers.Identity.Stamp?.Level == Versions.Current);
         await ReplicatedLocks.Get(_host.System()).Get("orders/42").AcquireAsync(Patience);
     }
 
