@@ -16,13 +16,14 @@ public sealed class UpgradeSpec
     // Small intervals, so that snapshots and checkpoints are written and exchanged between the versions.
     private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
 
-    private const string Release = "2050193e";
+    private const string Release = "991669fe";
 
     // Its nodes are two formats behind, and cannot run beside this version. Its CLI and its clients still work.
     private const string EarlierRelease = "94e72c09";
 
     [Theory]
     [InlineData(Release, Versions.Fourth)]
+    [InlineData("2050193e", Versions.Fourth)]
     [InlineData("90af721f", Versions.Fourth)]
     [InlineData("336d371e", Versions.Third)]
     public async Task A_group_should_go_from_a_release_to_this_version_without_losing_a_lock(string commit, int format)
