@@ -90,13 +90,13 @@ public sealed class ReplicatedMaps : IExtension
             Strategies.MasterSlave or Strategies.Backups => Supervised(
                 Props.Create(() => new CopyActor(map, self, places, interval, retry)), consensus),
             Strategies.MultiMaster => Supervised(Props.Create(() => new MasterCopy(map, self, places, retry)), consensus),
-            _ => ParticipantActor.Supervised(Props.Create(() => new CommitCopy(map, self, places, retry))),
+            _ => ParticipantActor.Supervised(Props.Create(() => new CommitCopy(map, self, places, retry)).WithDeploy(Deploy.Local)),
         };
     }
 
     /// <summary>When its journal fails, a persistent actor stops. This one starts it again.</summary>
     private static Props Supervised(Props copy, ConsensusSettings consensus) => BackoffSupervisor.Props(
-        Backoff.OnStop(copy, "copy", consensus.MinBackoff, consensus.MaxBackoff, RandomPart, maxNrOfRetries: -1));
+        Backoff.OnStop(copy.WithDeploy(Deploy.Local), "copy", consensus.MinBackoff, consensus.MaxBackoff, RandomPart, maxNrOfRetries: -1));
 }
 
 /// <summary>Creates the extension.</summary>

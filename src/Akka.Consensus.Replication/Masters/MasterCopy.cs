@@ -206,9 +206,10 @@ internal sealed class MasterCopy : UntypedPersistentActor
             _ = _resending.SendAllAsync(node);
     }
 
-    private sealed record Loaded;
+    private sealed record Loaded : INoSerializationVerificationNeeded;
 
-    private sealed record Answer(IActorRef Client, MapMessage? Payload, IReadOnlyList<MergedEntry> Changed, bool IsToBeSent = false);
+    private sealed record Answer(IActorRef Client, MapMessage? Payload, IReadOnlyList<MergedEntry> Changed, bool IsToBeSent = false)
+        : INoSerializationVerificationNeeded;
 
-    private sealed record Checkpoint(long UpTo, IReadOnlyList<MergedEntry> Entries);
+    private sealed record Checkpoint(long UpTo, IReadOnlyList<MergedEntry> Entries) : INoSerializationVerificationNeeded;
 }

@@ -135,7 +135,7 @@ internal sealed class Group : UntypedActor
     {
         var consensus = _consensus;
         var router = _router;
-        var child = Props.Create(() => new RoleActor(role, begin, consensus, router))
+        var child = Props.Create(() => new RoleActor(role, begin, consensus, router)).WithDeploy(Deploy.Local)
             .WithDispatcher(role is Role.Proposer or Role.Acceptor ? "akka.consensus.dispatcher" : "akka.consensus.state-dispatcher");
 
         // With a full disk a role does not fail at its start, but when it has to vote. So it counts as recovered only after running for
@@ -143,8 +143,8 @@ internal sealed class Group : UntypedActor
         var options = Backoff.OnStop(child, RoleActor.Name, consensus.Settings.MinBackoff, consensus.Settings.MaxBackoff, 0.2,
             maxNrOfRetries: -1)
             .WithAutoReset(consensus.Settings.MaxBackoff);
-        var supervisor =
-            Context.ActorOf(BackoffSupervisor.Props(options).WithDispatcher("akka.consensus.dispatcher"), RolePaths.NameOf(role));
+        var supervisor = Context.ActorOf(
+            BackoffSupervisor.Props(options).WithDeploy(Deploy.Local).WithDispatcher("akka.consensus.dispatcher"), RolePaths.NameOf(role));
         _children.Add(Context.Watch(supervisor), () => Supervise(role, begin));
     }
 
@@ -154,7 +154,7 @@ internal sealed class Group : UntypedActor
         var settings = _consensus.Settings;
         var router = _router;
         var latency = _consensus.View.Latency;
-        var props = Props.Create(() => new ClientGateway(router, settings.NodeId, settings.MaxBacklog, latency));
+        var props = Props.Create(() => new ClientGateway(router, settings.NodeId, settings.MaxBacklog, latency)).WithDeploy(Deploy.Local);
         var gateway = Context.ActorOf(props.WithDispatcher("akka.consensus.dispatcher"), ClientGateway.Name);
         _router.Gateway = gateway;
         _children.Add(Context.Watch(gateway), OpenGateway);

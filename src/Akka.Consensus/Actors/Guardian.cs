@@ -57,7 +57,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         var peers = _consensus.Peers;
         var monitored = () => peers.Routes.IsSilent ? null : peers.Discovery.Candidates.Concat(peers.Members);
         if (_consensus.Settings.MonitorsConnections && Workaround.Connections.IsOn(Context.System))
-            Context.ActorOf(Props.Create<ConnectionMonitor>(monitored, DowningCheck.HasOurProvider(Context.System)));
+            Context.ActorOf(Props.Create<ConnectionMonitor>(monitored, DowningCheck.HasOurProvider(Context.System)).WithDeploy(Deploy.Local));
         if (!_group.IsNobody() && !peers.Identity.IsDrill)
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }
@@ -142,7 +142,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private void StartGroup()
     {
         var (consensus, router) = (_consensus, _router!);
-        var props = Props.Create(() => new Group(consensus, router));
+        var props = Props.Create(() => new Group(consensus, router)).WithDeploy(Deploy.Local);
         router.Group = _group = Context.Watch(Context.ActorOf(props, Group.NameOf(consensus.Settings.Group)));
     }
 
@@ -243,17 +243,17 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     }
 
     /// <summary>This node must not vote any more, so its roles must stop.</summary>
-    public sealed class StopVoting
+    public sealed class StopVoting : INoSerializationVerificationNeeded
     {
         public static StopVoting Instance { get; } = new();
     }
 }
 
 /// <summary>Asks the group to announce this node to an address where a voter may run.</summary>
-internal sealed record NodeAnnouncement(Akka.Actor.Address Seed);
+internal sealed record NodeAnnouncement(Akka.Actor.Address Seed) : INoSerializationVerificationNeeded;
 
 /// <summary>A node's process was downed in the Akka cluster.</summary>
-internal sealed record Downed(NodeId Node);
+internal sealed record Downed(NodeId Node) : INoSerializationVerificationNeeded;
 
 /// <summary>A voter may have failed: the cluster considers it unreachable, or its connection was closed.</summary>
-internal sealed record Suspected(NodeId Node);
+internal sealed record Suspected(NodeId Node) : INoSerializationVerificationNeeded;

@@ -42,7 +42,8 @@ internal sealed class Inlet : UntypedActor
     public static Props OfGateway(Consensus consensus, Router router) => To(consensus, () => router.Gateway);
 
     private static Props To(Consensus consensus, Func<IActorRef?> target, params (string, Props)[] below) =>
-        Props.Create(() => new Inlet(consensus, target, below)).WithDispatcher("akka.consensus.dispatcher").WithMailbox(InletMailbox.Id);
+        Props.Create(() => new Inlet(consensus, target, below)).WithDeploy(Deploy.Local)
+            .WithDispatcher("akka.consensus.dispatcher").WithMailbox(InletMailbox.Id);
 
     protected override void OnReceive(object message)
     {

@@ -21,7 +21,8 @@ internal static class ParticipantSupervision
     public static Props Of(Props participant) =>
         BackoffSupervisor.Props(Backoff.OnStop(participant, ChildName, MinWait, MaxWait, RandomPart, maxNrOfRetries: -1)
             .WithSupervisorStrategy(new OneForOneStrategy(
-                failure => failure is WorkFailedException ? Directive.Stop : SupervisorStrategy.DefaultDecider.Decide(failure))));
+                failure => failure is WorkFailedException ? Directive.Stop : SupervisorStrategy.DefaultDecider.Decide(failure))))
+            .WithDeploy(Deploy.Local);
 
     /// <summary>Whether an actor has such a parent.</summary>
     public static bool IsSupervised(IActorRef actor) => actor.Path.Name == ChildName;

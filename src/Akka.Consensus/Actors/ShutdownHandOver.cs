@@ -69,13 +69,13 @@ internal static class ShutdownHandOver
 }
 
 /// <summary>This node is about to stop. Answered with <see cref="LeadershipHandedOver"/> when it no longer leads.</summary>
-internal sealed class HandOverLeadership
+internal sealed class HandOverLeadership : INoSerializationVerificationNeeded
 {
     public static HandOverLeadership Instance { get; } = new();
 }
 
 /// <summary>This node does not lead: either another node does, or no node was able to take over.</summary>
-internal sealed class LeadershipHandedOver
+internal sealed class LeadershipHandedOver : INoSerializationVerificationNeeded
 {
     public static LeadershipHandedOver Instance { get; } = new();
 }

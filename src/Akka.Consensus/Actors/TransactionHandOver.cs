@@ -4,7 +4,7 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Actors;
 
 /// <summary>Asks a role of a node that stops, or was removed, to hand over its transactions. The answer is whether it has.</summary>
-internal sealed record TransactionHandOver(Role Role) : Event.IDeadLetterSuppression
+internal sealed record TransactionHandOver(Role Role) : Event.IDeadLetterSuppression, INoSerializationVerificationNeeded
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);

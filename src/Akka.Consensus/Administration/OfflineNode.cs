@@ -97,7 +97,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     {
         JournalExtension.Get(_system); // here, a failure to open it reaches the caller
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _system.ActorOf(Props.Create(() => new OfflineJournal(_settings.Group, role, read, appended, done)));
+        _system.ActorOf(Props.Create(() => new OfflineJournal(_settings.Group, role, read, appended, done)).WithDeploy(Deploy.Local));
         return done.Task;
     }
 }

@@ -13,10 +13,10 @@ namespace Akka.Consensus.Client;
 /// <param name="Timeout">How long to wait for the answer.</param>
 /// <param name="Result">Receives the answer.</param>
 internal sealed record RequestCall(long Number, Func<ClientId, long, IReadOnlyList<RequestTarget>> Questions, TimeSpan Timeout,
-    TaskCompletionSource<IReply?> Result);
+    TaskCompletionSource<IReply?> Result) : Actor.INoSerializationVerificationNeeded;
 
 /// <summary>The caller no longer waits for the answer.</summary>
-internal sealed record CancelRequest(long Number);
+internal sealed record CancelRequest(long Number) : Actor.INoSerializationVerificationNeeded;
 
 /// <summary>Passes calls and answers to a <see cref="RequestClient"/>, and carries out its effects. Not thread-safe.</summary>
 internal sealed class RequestClientShell(ClientSettings settings, ClientRuntime runtime, CallLimit limit, ILoggingAdapter log,

@@ -38,10 +38,10 @@ internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsD
                 Observe(happened);
                 break;
             case Connected(var client, var rules):
-                var publisher = Context.ActorOf(
-                    Props.Create<ViewPublisher>(client, cluster.SelfUniqueAddress.Uid).WithDispatcher(Context.Props.Dispatcher), "view");
+                var publisher = Context.ActorOf(Props.Create<ViewPublisher>(client, cluster.SelfUniqueAddress.Uid)
+                    .WithDeploy(Deploy.Local).WithDispatcher(Context.Props.Dispatcher), "view");
                 var downing = Props.Create<DowningActor>(cluster, client, rules, publisher, _retention, _events);
-                Context.ActorOf(downing.WithDispatcher(Context.Props.Dispatcher), "downing");
+                Context.ActorOf(downing.WithDeploy(Deploy.Local).WithDispatcher(Context.Props.Dispatcher), "downing");
                 break;
             case Status.Failure failure:
                 var reason = MemberState.Of(_system).DownReason = failure.Cause.GetBaseException().Message;
@@ -52,7 +52,9 @@ internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsD
     }
 
     private static IActorRef Start(Workaround workaround, Props props) =>
-        workaround.IsOn(Context.System) ? Context.ActorOf(props.WithDispatcher("akka.actor.internal-dispatcher")) : ActorRefs.Nobody;
+        workaround.IsOn(Context.System)
+            ? Context.ActorOf(props.WithDeploy(Deploy.Local).WithDispatcher("akka.actor.internal-dispatcher"))
+            : ActorRefs.Nobody;
 
     private void Observe(ClusterEvent.IMemberEvent happened)
     {

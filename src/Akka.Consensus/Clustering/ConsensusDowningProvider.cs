@@ -32,7 +32,8 @@ public sealed class ConsensusDowningProvider : IDowningProvider
 
     /// <inheritdoc/>
     public Props DowningActorProps =>
-        Props.Create<ClusteringGuardian>(_cluster, _defersSeeds && Workaround.SeedNodes.IsOn(_cluster.System) && AkkaSeeds.TryDefer());
+        Props.Create<ClusteringGuardian>(_cluster, _defersSeeds && Workaround.SeedNodes.IsOn(_cluster.System) && AkkaSeeds.TryDefer())
+            .WithDeploy(Deploy.Local);
 
     internal static bool IsUsedBy(ActorSystem system) => Actors.DowningCheck.HasOurProvider(system);
 }

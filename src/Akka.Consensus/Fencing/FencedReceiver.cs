@@ -47,7 +47,7 @@ public sealed class FencedReceiver : UntypedActor
     {
         ArgumentNullException.ThrowIfNull(guarded);
         ArgumentNullException.ThrowIfNull(guard);
-        return Actor.Props.Create(() => new FencedReceiver(guarded, guard));
+        return Actor.Props.Create(() => new FencedReceiver(guarded, guard)).WithDeploy(Deploy.Local);
     }
 
     /// <inheritdoc/>

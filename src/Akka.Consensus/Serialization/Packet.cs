@@ -7,8 +7,11 @@ namespace Akka.Consensus.Serialization;
 /// <summary>A message between two cores, as sent between their actors.</summary>
 /// <param name="From">The sending core. Unlike an actor reference, it stays the same after restarts.</param>
 /// <param name="Message">The message.</param>
-/// <remarks>The protocols tolerate its loss. So it is not logged as a dead letter, of which Akka logs only the first few.</remarks>
-internal sealed record Packet(RoleAddress From, IMessage Message) : Akka.Event.IDeadLetterSuppression
+/// <remarks>
+/// The protocols tolerate its loss. So it is not logged as a dead letter, of which Akka logs only the first few. Akka's
+/// <c>serialize-messages</c> must not replace it by a copy, which would lack the proof of its origin.
+/// </remarks>
+internal sealed record Packet(RoleAddress From, IMessage Message) : Event.IDeadLetterSuppression, Actor.INoSerializationVerificationNeeded
 {
     // These markers exist only in this process. Another process cannot produce them, whatever it sends.
     private static readonly object FromHere = new();

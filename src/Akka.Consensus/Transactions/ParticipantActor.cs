@@ -373,7 +373,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     }
 
     /// <summary>An action to run as a message of this actor, if that is still the same incarnation.</summary>
-    private sealed record Turn(ParticipantActor Owner, Action Go);
+    private sealed record Turn(ParticipantActor Owner, Action Go) : INoSerializationVerificationNeeded;
 
     private sealed record Due(IMessage Message) : INotInfluenceReceiveTimeout;
 

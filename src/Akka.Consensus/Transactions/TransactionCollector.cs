@@ -88,7 +88,7 @@ internal static class TransactionLists
     {
         var result = new TaskCompletionSource<IReadOnlyList<TransactionList>>(TaskCreationOptions.RunContinuationsAsynchronously);
         ClientTransports.Get(system);
-        system.ActorOf(Props.Create(() => new TransactionCollector(result, wait, patience)));
+        system.ActorOf(Props.Create(() => new TransactionCollector(result, wait, patience)).WithDeploy(Deploy.Local));
         return await result.Task.ConfigureAwait(false);
     }
 }

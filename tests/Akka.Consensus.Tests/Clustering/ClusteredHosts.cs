@@ -79,7 +79,8 @@ public abstract class ClusteredHosts : IAsyncLifetime
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka =>
         {
-            akka.WithActors((system, _) => system.EventStream.Subscribe<Warning>(system.ActorOf(Props.Create<Recorder>(Warnings))))
+            var recorder = Props.Create<Recorder>(Warnings).WithDeploy(Deploy.Local);
+            akka.WithActors((system, _) => system.EventStream.Subscribe<Warning>(system.ActorOf(recorder)))
                 .WithRemoting("127.0.0.1", port).WithClustering(new ClusterOptions { Roles = [role] })
                 .AddHocon("akka { loggers = [], stdout-loglevel = OFF, consensus.client.session-ttl = 1m }", HoconAddMode.Prepend)
                 .AddHocon($"{AbruptEnd}akka.cluster.sharding.distributed-data.durable.keys = []\n{hocon}", HoconAddMode.Prepend)

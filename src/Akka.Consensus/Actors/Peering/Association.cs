@@ -17,7 +17,7 @@ namespace Akka.Consensus.Actors.Peering;
 internal sealed record Received(NodeAddress From, string Recipient, Packet Packet);
 
 /// <summary>An association has ended, or could not be made.</summary>
-internal sealed record AssociationEnded(NodeAddress Node);
+internal sealed record AssociationEnded(NodeAddress Node) : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// One connection to a node, which takes this process for a remote ActorSystem. The node answers over the same connection, so this process

@@ -35,7 +35,7 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
             Stop(_tunnels.OrderBy(t => t.Value.UsedAt).Take((most + 1) / 2).Select(t => t.Key));
         var through = passes;
         var props = Props.Create(() => new Tunnel(client, through, isMember)).WithDispatcher("akka.consensus.dispatcher");
-        return Use(client, context.ActorOf(props));
+        return Use(client, context.ActorOf(props.WithDeploy(Deploy.Local)));
     }
 
     /// <summary>Stops the tunnels of clients that have been silent for a minute.</summary>

@@ -15,7 +15,7 @@ internal readonly record struct AcquireResult(LockHandle? Handle, NotAcquired? F
 
 /// <summary>A request of the API to the client actor.</summary>
 /// <param name="Number">Its number. A release has that of its acquire.</param>
-internal abstract record Call(long Number)
+internal abstract record Call(long Number) : Actor.INoSerializationVerificationNeeded
 {
     /// <summary>Reports an unexpected failure to the caller.</summary>
     public abstract void Fail(Exception failure);

@@ -378,7 +378,7 @@ internal sealed class LockClientShell : IClientShell
         FlushSoon();
     }
 
-    private sealed class Flush
+    private sealed class Flush : Actor.INoSerializationVerificationNeeded
     {
         public static Flush Instance { get; } = new();
     }

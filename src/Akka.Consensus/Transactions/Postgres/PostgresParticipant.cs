@@ -92,7 +92,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
         ArgumentNullException.ThrowIfNull(database);
         ArgumentNullException.ThrowIfNull(execute);
-        return Supervised(Akka.Actor.Props.Create(() => new PostgresParticipant(persistenceId, database, execute)));
+        return Supervised(Akka.Actor.Props.Create(() => new PostgresParticipant(persistenceId, database, execute)).WithDeploy(Deploy.Local));
     }
 
     /// <summary>
