@@ -5,7 +5,7 @@ public interface ILockedWorker
 {
     /// <summary>Does the work. Called once for each grant. If it returns without a loss, this process does not queue again.</summary>
     /// <param name="held">The lock. It is released when the work has completed.</param>
-    /// <param name="cancellationToken">Cancelled when the lock is lost or the host stops.</param>
+    /// <param name="cancellationToken">Cancelled when the lock is lost, or the host or the ActorSystem shuts down.</param>
     Task RunAsync(LockHandle held, CancellationToken cancellationToken);
 }
 
@@ -14,6 +14,6 @@ public interface ILeaderWorker
 {
     /// <summary>Does the work. Called once for each term. If it returns without a loss, this process does not campaign again.</summary>
     /// <param name="leadership">The term. The leader resigns when the work has completed.</param>
-    /// <param name="cancellationToken">Cancelled when the leadership is lost or the host stops.</param>
+    /// <param name="cancellationToken">Cancelled when the leadership is lost, or the host or the ActorSystem shuts down.</param>
     Task RunAsync(Leadership leadership, CancellationToken cancellationToken);
 }

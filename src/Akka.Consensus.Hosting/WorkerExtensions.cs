@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Akka.Consensus.Hosting;
 
@@ -12,8 +13,8 @@ public static class WorkerExtensions
 {
     /// <summary>
     /// Runs a worker while this process holds a lock, and queues again after a loss. A worker that throws is logged, releases the lock,
-    /// and queues again after a back-off. Neither stops the host. When the host stops, the work is cancelled and the lock is released
-    /// before the ActorSystem stops, whatever the order of registration.
+    /// and queues again after a back-off. Neither stops the host. When the host or the ActorSystem shuts down, the work is cancelled, and
+    /// has <c>HostOptions.ShutdownTimeout</c> to end. The lock is released only after it has ended, whatever the order of registration.
     /// </summary>
     /// <typeparam name="TWorker">The worker. Each grant resolves it in a new scope.</typeparam>
     /// <param name="services">The application's services.</param>
@@ -54,7 +55,8 @@ public static class WorkerExtensions
 
         // AddHostedService would keep only the first service of this type.
         return services.AddSingleton<IHostedService>(provider => new WorkerService(name, provider.GetRequiredService<IReplicatedLocks>,
-            locks => prepare(provider, locks), provider.GetRequiredService<ILogger<TWorker>>()));
+            locks => prepare(provider, locks), provider.GetRequiredService<ILogger<TWorker>>(),
+            (provider.GetService<IOptions<HostOptions>>()?.Value ?? new HostOptions()).ShutdownTimeout));
     }
 
     private static async Task RunAsync<TWorker>(IServiceProvider provider, string name, FencingToken token, Func<Loss?> loss,

@@ -9,7 +9,8 @@ internal static partial class WorkerLog
     [LoggerMessage(1, LogLevel.Error, "The worker for '{Name}' failed, and will request the lock again.", EventName = "WorkerFailed")]
     public static partial void Failed(ILogger log, string name, Exception failure);
 
-    [LoggerMessage(2, LogLevel.Warning, "The worker for '{Name}' did not stop within the host's shutdown timeout.",
+    [LoggerMessage(2, LogLevel.Warning, "The worker for '{Name}' did not stop within the host's shutdown timeout. "
+        + "If it keeps running, its lock passes on when the session expires. Stop sooner, or raise HostOptions.ShutdownTimeout.",
         EventName = "WorkerLate")]
     public static partial void Late(ILogger log, string name);
 

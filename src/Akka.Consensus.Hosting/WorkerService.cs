@@ -6,19 +6,24 @@ namespace Akka.Consensus.Hosting;
 
 /// <summary>
 /// Runs a worker's loop from <see cref="StartedAsync"/> to <see cref="StoppingAsync"/>. The ActorSystem starts and stops with the ordinary
-/// hosted services, so it runs for all of that time.
+/// hosted services, so it runs for all of that time. If Akka shuts down first, <see cref="WorkerShutdown"/> ends the loop.
 /// </summary>
 /// <param name="name">The name of the lock or election.</param>
 /// <param name="resolve">Returns the locks, once the ActorSystem has started.</param>
 /// <param name="prepare">Returns the loop. Throws if it can never run.</param>
 /// <param name="log">The worker's log.</param>
+/// <param name="shutdownTimeout">The host's shutdown timeout.</param>
 internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
-    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log) : IHostedLifecycleService, IDisposable
+    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log, TimeSpan shutdownTimeout)
+    : IHostedLifecycleService, IDisposable
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource _stop = new();
+
+    // The host and Akka both wait for the worker. When one gives up, so does the other.
+    private readonly TaskCompletionSource _late = new();
     private Task _running = Task.CompletedTask;
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -30,14 +35,20 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
         var locks = resolve();
         var (loop, runtime) = (prepare(locks), (locks as ReplicatedLocks)?.Client.Runtime ?? ClientRuntime.Real);
         _running = Task.Run(() => RunAsync(loop, runtime, _stop.Token), CancellationToken.None);
+        if (locks is ReplicatedLocks { System: { } system } ofSystem)
+        {
+            ofSystem.Shutdown.KeepOpenUntil(() => _running);
+            WorkerShutdown.Register(system, StoppingAsync, shutdownTimeout);
+        }
+
         return Task.CompletedTask;
     }
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(_stop.CancelAsync(), _running).WaitAsync(cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!_running.IsCompleted)
+        Task ended = Task.WhenAny(Task.WhenAll(_stop.CancelAsync(), _running), _late.Task);
+        await ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_running.IsCompleted && _late.TrySetResult())
             WorkerLog.Late(log, name);
     }
 

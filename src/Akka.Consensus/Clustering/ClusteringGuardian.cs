@@ -77,7 +77,7 @@ internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsD
         LeaseCheck.Require(_system.Settings.Config);
         var rules = DowningSetup.Read(cluster);
         var locks = _system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
-        locks.Shutdown.WhenUnused = LeaseOwners.Of(_system).WhenAllStoppedAsync;
+        locks.Shutdown.KeepOpenUntil(LeaseOwners.Of(_system).WhenAllStoppedAsync);
         locks.Shutdown.MayLackQuorum = () => MemberState.Of(_system).IsLast && Consensus.Get(_system).Peers.Voters.Length > 1;
         _ = Migration.RefuseSingleRollAsync(_system);
         return new Connected(locks.Client, rules);

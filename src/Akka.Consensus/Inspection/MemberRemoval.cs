@@ -110,7 +110,7 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         }
 
         throw new OperationRefusedException($"{member.Name} is still a member after a minute. Akka removes no member while another is "
-            + "unreachable. See akka-consensus cluster members.");
+            + "unreachable, and a leaving member waits for its workers. See akka-consensus cluster members.");
     }
 
     /// <returns>Null without a quorum.</returns>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 
 namespace Akka.Consensus.Locks.Session;
@@ -13,16 +14,18 @@ internal sealed class SessionShutdown
     // Enough if the other voters are still shutting down.
     private static readonly TimeSpan WithoutOtherVoters = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Completes when nothing works under the session's locks any more. If it is late, the session is left to expire.</summary>
-    public Func<Task> WhenUnused { get; set; } = () => Task.CompletedTask;
+    private readonly ConcurrentQueue<Func<Task>> _users = [];
 
     public Func<bool> MayLackQuorum { get; set; } = () => false;
+
+    /// <summary>Adds work that must end before the session's locks are freed. If it is late, the session is left to expire.</summary>
+    public void KeepOpenUntil(Func<Task> whenStopped) => _users.Enqueue(whenStopped);
 
     /// <summary>Adds the task to CoordinatedShutdown. Once the locks are given up, it reports whether the group has confirmed it.</summary>
     public void Register(ActorSystem system, SessionClient client, TimeSpan limit, Action<bool> closed) =>
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
-            var users = WhenUnused();
+            var users = Task.WhenAll(_users.Select(whenStopped => whenStopped()));
             await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!users.IsCompleted)
                 return Done.Instance;

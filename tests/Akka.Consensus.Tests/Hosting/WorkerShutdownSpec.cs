@@ -1,0 +1,103 @@
+using Akka.Actor;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Locks;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Hosting;
+
+/// <summary>A worker that is slow to stop, in each kind of graceful shutdown.</summary>
+public sealed class WorkerShutdownSpec
+{
+    private const string ShortPhases = """
+        akka.coordinated-shutdown {
+          default-phase-timeout = 20ms
+          phases { cluster-sharding-shutdown-region.timeout = 20ms, cluster-exiting.timeout = 20ms }
+        }
+        """;
+
+    private readonly Worker _worker = new();
+
+    [Theory]
+    [InlineData("host")]
+    [InlineData("leave")]
+    [InlineData("down")]
+    [InlineData("terminate")]
+    [InlineData("coordinated")]
+    public async Task A_worker_should_keep_its_lock_until_it_has_ended_also_beyond_the_timeouts_of_the_phases(string how)
+    {
+        using var host = await StartAsync(ShortPhases, Timeout.InfiniteTimeSpan);
+        var (system, term) = (host.System(), await _worker.Term.Task.WaitAsync(Patience));
+
+        var stopping = StopAsync(host, how);
+        await _worker.Cancelled.Task.WaitAsync(Patience);
+
+        // The rest of the work takes longer than all phases together.
+        await Task.Delay(TimeSpan.FromMilliseconds(500));
+        Assert.Equal(LockState.Held, term.State);
+        Assert.NotNull(await ReplicatedLocks.Get(system).GetElection("lead").GetLeaderAsync(Patience));
+        _worker.MayEnd.SetResult();
+        await Task.WhenAll(stopping, system.WhenTerminated).WaitAsync(Patience);
+        Assert.Equal(LockState.Released, term.State);
+    }
+
+    [Theory]
+    [InlineData("host")]
+    [InlineData("terminate")]
+    public async Task A_shutdown_should_go_on_after_the_hosts_timeout_and_leave_the_lock_to_expire(string how)
+    {
+        using var host = await StartAsync("akka.consensus.client.leave-timeout = 200ms", TimeSpan.FromMilliseconds(50));
+        var (system, term) = (host.System(), await _worker.Term.Task.WaitAsync(Patience));
+        LockState? atTheEnd = null;
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterShutdown, "test", () =>
+        {
+            atTheEnd = term.State;
+            return Task.FromResult(Done.Instance);
+        });
+
+        await Task.WhenAll(StopAsync(host, how), system.WhenTerminated).WaitAsync(Patience);
+
+        Assert.Equal(LockState.Held, atTheEnd);
+        _worker.MayEnd.SetResult();
+    }
+
+    private static Task StopAsync(IHost host, string how)
+    {
+        var cluster = Cluster.Cluster.Get(host.System());
+        return how switch
+        {
+            "host" => host.StopAsync(),
+            "leave" => Task.Run(() => cluster.Leave(cluster.SelfAddress)),
+            "down" => Task.Run(() => cluster.Down(cluster.SelfAddress)),
+            "terminate" => cluster.System.Terminate(),
+            _ => CoordinatedShutdown.Get(cluster.System).Run(CoordinatedShutdown.UnknownReason.Instance),
+        };
+    }
+
+    private async Task<IHost> StartAsync(string hocon, TimeSpan shutdownTimeout)
+    {
+        var host = TestHost.Create(akka => akka.WithConsensusForDevelopment().AddHocon(hocon, HoconAddMode.Prepend), services =>
+            services.AddSingleton(_worker).AddLeaderWorker<Worker>("lead").Configure<HostOptions>(o => o.ShutdownTimeout = shutdownTimeout));
+        await host.StartAsync();
+        await UntilAsync(() => Cluster.Cluster.Get(host.System()).SelfMember.Status == Cluster.MemberStatus.Up);
+        return host;
+    }
+
+    private sealed class Worker : ILeaderWorker
+    {
+        public TaskCompletionSource<Leadership> Term { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Cancelled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource MayEnd { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public async Task RunAsync(Leadership leadership, CancellationToken cancellationToken)
+        {
+            using var registration = cancellationToken.Register(Cancelled.SetResult);
+            Term.SetResult(leadership);
+            await MayEnd.Task;
+        }
+    }
+}
