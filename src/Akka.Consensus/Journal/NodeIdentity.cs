@@ -14,8 +14,9 @@ internal static class NodeIdentity
 {
     private const string FileName = "node.id";
     private const string Removed = "removed";
+    private const string JournalPrefix = "journal.";
 
-    private static readonly string[] OfAnIncarnation = ["applying-*", "snapshots.db*", "journal.*"];
+    private static readonly string[] OfAnIncarnation = ["applying-", "snapshots.db", JournalPrefix];
 
     /// <summary>The id under which a node starts on a folder.</summary>
     /// <exception cref="ConsensusConfigurationException">The name is invalid, or the folder is another node's.</exception>
@@ -32,7 +33,7 @@ internal static class NodeIdentity
         {
             PrivateAccess.CreateFolder(folder);
             var (id, isRemoved) = Read(folder);
-            if (!isRemoved && Directory.EnumerateFiles(folder, "journal.*").Any())
+            if (!isRemoved && FilesWith(JournalPrefix, folder).Any())
                 return Require(id ?? new NodeId(name), name, folder);
             using var alone = OwnFile.OpenLocked(Path.Combine(folder, JournalDirectory.LockFile));
             if (isRemoved)
@@ -58,6 +59,10 @@ internal static class NodeIdentity
             ? (new NodeId(id), rest is [Removed, ..])
             : (null, false);
 
+    // Not a search pattern: on Windows the file system interprets those, and Wine finds nothing for "journal.*".
+    private static IEnumerable<string> FilesWith(string prefix, string folder) =>
+        Directory.GetFiles(folder).Where(file => Path.GetFileName(file).StartsWith(prefix, StringComparison.Ordinal));
+
     private static NodeId Require(NodeId id, string name, string folder) => NodeName.Of(id) == name
         ? id
         : throw new ConsensusConfigurationException($"The data directory '{Path.GetFullPath(folder)}' belongs to the node "
@@ -70,7 +75,7 @@ internal static class NodeIdentity
         foreach (var earlier in Directory.GetDirectories(folder, $"{Removed}-*").Where(other => other != aside))
             Directory.Delete(earlier, recursive: true);
         PrivateAccess.CreateFolder(aside);
-        foreach (var file in OfAnIncarnation.SelectMany(pattern => Directory.GetFiles(folder, pattern)))
+        foreach (var file in OfAnIncarnation.SelectMany(prefix => FilesWith(prefix, folder)))
             File.Move(file, Path.Combine(aside, Path.GetFileName(file)), overwrite: true);
         DiskSync.Folder(folder);
     }
