@@ -33,3 +33,22 @@ jobs:
         with:
           name: gate
           path: artifacts/ci/
+
+  # The README's two commands. docs/reference/cli.md says on which platforms they have run.
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: dotnet run -c Release --project src/Akka.Consensus.Cli -- demo
+      - if: ${{ !cancelled() }}
+        run: dotnet test -c Release

@@ -103,6 +103,7 @@ public static class Tool
             StringComparison.Ordinal)
             ? "Release"
             : "Debug";
-        return Path.Combine(Repository.Root, "src", "Akka.Consensus.Cli", "bin", configuration, "net10.0", "akka-consensus");
+        return ExecutableOf(Path.Combine(Repository.Root, "src", "Akka.Consensus.Cli", "bin", configuration, "net10.0",
+            "akka-consensus.dll"));
     }
 }

@@ -145,7 +145,7 @@ public sealed class TestCluster : IAsyncLifetime
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               consensus { node-id = {{id}}, members = [{{string.Join(", ", Enumerable.Range(0, _founders).Select(IdOf))}}] }
               consensus { join = {{(joins ? "on" : "off")}}, election-timeout = 5s }
-              consensus { data-dir = "{{DataOf(index)}}", {{RestartWatch.Patient}}, {{Key}}, {{settings}} }
+              consensus { data-dir = {{Quoted(DataOf(index))}}, {{RestartWatch.Patient}}, {{Key}}, {{settings}} }
             }
             """).WithFallback(_further).WithFallback(Consensus.ThreadsConfig()));
         _restarts[index] = new RestartWatch(system);

@@ -16,16 +16,28 @@ internal static class MapJournal
     public static void Configure(ActorSystem system, ConsensusSettings consensus)
     {
         var file = Path.GetFullPath(Path.Combine(consensus.DataDirectory, "maps.db"));
+        var connectionString = $"Data Source={file}";
         if (!system.Settings.Config.HasPath($"{PluginId}.connection-string"))
+        {
             UseWriteAheadLog(file);
+            system.RegisterOnTermination(() => ClosePool(connectionString));
+        }
+
         system.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString($$"""
             {{PluginId}} {
               class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
               plugin-id = "{{PluginId}}"
               provider-name = "SQLite.MS"
-              connection-string = "Data Source={{file.Replace("\\", "\\\\").Replace("\"", "\\\"")}}"
+              connection-string = "{{connectionString.Replace("\\", "\\\\").Replace("\"", "\\\"")}}"
             }
             """));
+    }
+
+    // Pooled connections outlive the ActorSystem. Windows could not delete the file, and elsewhere they would keep using a deleted one.
+    private static void ClosePool(string connectionString)
+    {
+        using var connection = new SqliteConnection(connectionString);
+        SqliteConnection.ClearPool(connection);
     }
 
     // The file remembers it. A write then takes one sync of the disk, not two.

@@ -23,7 +23,7 @@ public sealed class ExploreCommandSpec
     {
         var (exitCode, output, error) = Explore(arguments);
 
-        Assert.Equal(expected, output.Split('\n')[0]);
+        Assert.Equal(expected, output.Split(Environment.NewLine)[0]);
         Assert.Equal((0, ""), (exitCode, error));
     }
 

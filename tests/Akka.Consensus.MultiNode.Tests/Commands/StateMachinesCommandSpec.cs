@@ -130,7 +130,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{Address.Parse(_contact).Port}} }
               cluster { seed-nodes = ["{{_contact}}"], roles = [consensus, "consensus-node.node-1"] }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus { node-id = node-1, members = [node-1], data-dir = "{{Path.Combine(_folder, "node-1")}}" }
+              consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(Path.Combine(_folder, "node-1"))}} }
               consensus.client { request-timeout = 60s, session-ttl = 60s }
             }
             """).WithFallback(Consensus.ThreadsConfig());

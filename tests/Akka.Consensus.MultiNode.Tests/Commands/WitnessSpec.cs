@@ -104,7 +104,7 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     public async Task A_process_with_an_unusable_folder_should_warn_and_work()
     {
         await File.WriteAllTextAsync($"{_folder}/file", "");
-        var process = StartHolder($"{Guid.NewGuid():n}", $"akka.consensus.witness-dir = \"{_folder}/file\"");
+        var process = StartHolder($"{Guid.NewGuid():n}", $"akka.consensus.witness-dir = {Quoted($"{_folder}/file")}");
 
         await process.SaidAsync(LockHolder.Holding);
 
@@ -146,7 +146,7 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
 
     private LoggedProcess StartHolder(string name, string hocon) =>
         Start("dotnet", typeof(LockHolder).Assembly.Location, LockHolder.Command, name, $$"""
-            akka.consensus.witness-dir = "{{_folder}}"
+            akka.consensus.witness-dir = {{Quoted(_folder)}}
             akka.consensus.client { session-ttl = 10m, contact-points = ["{{_cluster.ContactOf("node-1")}}"] }
             {{hocon}}
             """);

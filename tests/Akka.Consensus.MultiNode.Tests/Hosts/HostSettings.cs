@@ -62,7 +62,7 @@ public sealed record HostSettings(string Name, int Port, int SeedPort, IReadOnly
           consensus {
             node-id = "{{Name}}"
             members = [{{string.Join(", ", Voters)}}]
-            data-dir = "{{Path.Combine(Folder, Name)}}"
+            data-dir = {{Quoted(Path.Combine(Folder, Name))}}
             client { session-ttl = {{TimeToLive.TotalSeconds}}s, clock-drift = 0.2 }
           }
         }

@@ -53,7 +53,7 @@ public sealed class ComposeService
 
     /// <summary>The host file that is mounted at a container path.</summary>
     public string OnHost(string path) =>
-        Path.GetFullPath(Path.Combine(Repository.Root, Mounts[Path.GetDirectoryName(path)!], Path.GetFileName(path)));
+        Path.GetFullPath(Path.Combine(Repository.Root, Mounts[path[..path.LastIndexOf('/')]], Path.GetFileName(path)));
 }
 
 /// <summary>The build section of a service.</summary>

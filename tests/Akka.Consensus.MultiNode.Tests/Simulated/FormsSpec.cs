@@ -15,7 +15,7 @@ public sealed class FormsSpec
     [Fact]
     public async Task Each_form_should_have_the_same_trace_in_another_process_and_beside_other_work()
     {
-        var program = Path.ChangeExtension(typeof(Forms).Assembly.Location, null);
+        var program = ExecutableOf(typeof(Forms).Assembly.Location);
         using var other = Process.Start(new ProcessStartInfo(program, [Forms.Command]) { RedirectStandardOutput = true })!;
         var traces = Task.WhenAll(Task.Run(Forms.TraceAll), Task.Run(Forms.TraceAll));
         var busy = Task.WhenAll(Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>

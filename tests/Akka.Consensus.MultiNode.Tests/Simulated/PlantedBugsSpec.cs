@@ -25,7 +25,7 @@ public sealed class PlantedBugsSpec(ITestOutputHelper output)
         Assert.StartsWith(rule, found.Message, StringComparison.Ordinal);
         Assert.Matches(@"with [01] of its \d+ faults", found.Message);
         Assert.Contains(clue, found.Timeline, StringComparison.Ordinal);
-        var program = Path.ChangeExtension(typeof(PlantedBugs).Assembly.Location, null);
+        var program = ExecutableOf(typeof(PlantedBugs).Assembly.Location);
         using var other = Process.Start(new ProcessStartInfo(program, [PlantedBugs.Command, bug, found.Replay])
         {
             RedirectStandardOutput = true,

@@ -86,7 +86,7 @@ public sealed class CertificateCheckSpec : IDisposable
     public void Files_that_cannot_be_used_should_be_refused(string certificate, string key, string authority, string word)
     {
         var config = Config($"""
-            certificate = "{NameOf(certificate)}", key = "{NameOf(key)}", authority = "{NameOf(authority)}"
+            certificate = {Quoted(NameOf(certificate))}, key = {Quoted(NameOf(key))}, authority = {Quoted(NameOf(authority))}
             """);
 
         var refusal = Assert.Throws<ConsensusConfigurationException>(() => TlsSettings.RequireUsable(config));
@@ -148,7 +148,7 @@ public sealed class CertificateCheckSpec : IDisposable
     }
 
     private CertificateCheck Check(string besides = "") => new(TlsSettings.Create(Config($"""
-        certificate = "{PathOf("own.pem")}", authority = "{PathOf("authority.pem")}"
+        certificate = {Quoted(PathOf("own.pem"))}, authority = {Quoted(PathOf("authority.pem"))}
         {besides}
         """))!);
 

@@ -65,8 +65,8 @@ public sealed class ExpiredNodeSpec : IDisposable
         var node = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka { loglevel = ERROR, actor.provider = cluster, cluster.roles = [consensus, "consensus-node.node-1"] }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-            akka.consensus { node-id = node-1, members = [node-1], data-dir = "{{_folder}}" }
-            akka.consensus.tls { certificate = "{{_folder}}/own.pfx", authority = "{{_folder}}/ca.pem" }
+            akka.consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(_folder)}} }
+            akka.consensus.tls { certificate = {{Quoted($"{_folder}/own.pfx")}}, authority = {{Quoted($"{_folder}/ca.pem")}} }
             """).WithFallback(Consensus.ThreadsConfig()).WithFallback(Consensus.DefaultConfig()));
         Cluster.Cluster.Get(node).Join(Cluster.Cluster.Get(node).SelfAddress);
         return node;

@@ -96,7 +96,8 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
             akka.cluster.seed-nodes = ["{{AddressOf(1)}}", "{{AddressOf(2)}}", "{{AddressOf(3)}}", "{{trap}}"]
             akka.consensus {
               members = [node-1, node-2, node-3]
-              tls { certificate = "{{FileOf(certificate)}}", key = "{{KeyOf(certificate)}}", authority = "{{AuthorityFile}}"
+              tls { certificate = {{Quoted(FileOf(certificate))}}, key = {{Quoted(KeyOf(certificate))}}
+                    authority = {{Quoted(AuthorityFile)}}
                 check-name = on }
             }
             """);
@@ -130,7 +131,8 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
     public async Task EachVoterVotesAsync()
     {
         var tls = ConfigurationFactory.ParseString($$"""
-            akka.consensus.tls { certificate = "{{FileOf("node-1")}}", key = "{{KeyOf("node-1")}}", authority = "{{AuthorityFile}}" }
+            akka.consensus.tls { certificate = {{Quoted(FileOf("node-1"))}}, key = {{Quoted(KeyOf("node-1"))}}
+                                 authority = {{Quoted(AuthorityFile)}} }
             """);
         var contacts = Nodes.Select((_, i) => Actor.Address.Parse(AddressOf(i + 1)));
         await using var client = ClusterConnection.Open(new Access([.. contacts], tls));

@@ -23,7 +23,10 @@ public sealed class TlsHandshakeSpec : IDisposable
         using var ours = new TestAuthority("ours");
         using var foreign = new TestAuthority("foreign");
         using var own = ours.Issue("node");
-        using var shown = foreign.IssueWithLink("stranger", $"http://{linked.LocalEndpoint}/issuer.cer");
+        using var issued = foreign.IssueWithLink("stranger", $"http://{linked.LocalEndpoint}/issuer.cer");
+
+        // On Windows, TLS cannot use a key that exists only in memory.
+        using var shown = X509CertificateLoader.LoadPkcs12(issued.Export(X509ContentType.Pkcs12), password: null);
         var handshake = TlsHandshake.Create(Settings(ours, own), warn: _ => { }, _timers)!;
         using var stranger = new TcpClient();
         await stranger.ConnectAsync((IPEndPoint)node.LocalEndpoint);
@@ -62,7 +65,7 @@ public sealed class TlsHandshakeSpec : IDisposable
         File.WriteAllText(certificate, $"{own.ExportCertificatePem()}\n{own.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
         return ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
-            akka.consensus.tls { certificate = "{{certificate}}", authority = "{{root}}" }
+            akka.consensus.tls { certificate = {{Quoted(certificate)}}, authority = {{Quoted(root)}} }
             """);
     }
 }

@@ -55,7 +55,7 @@ public sealed class TlsOptionsSpec : IDisposable
             variables["AKKA_CONSENSUS_CHECK_NAME"] = "on";
         var file = ConfigurationFactory.ParseString($$"""
             akka.consensus.tls {
-              {{(files == "file" ? $"certificate = \"{own}\", authority = \"{authority}\"" : "")}}
+              {{(files == "file" ? $"certificate = {Quoted(own)}, authority = {Quoted(authority)}" : "")}}
               {{(check == "file" ? "check-name = on" : "")}}
             }
             """);

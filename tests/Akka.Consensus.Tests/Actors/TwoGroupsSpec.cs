@@ -23,7 +23,7 @@ public sealed class TwoGroupsSpec : IAsyncLifetime
     {
         var other = _cluster.Member($$"""
             akka.cluster.roles = ["consensus", "consensus-node.lone"]
-            akka.consensus { group = other, node-id = lone, members = [lone], data-dir = "{{_folder}}" }
+            akka.consensus { group = other, node-id = lone, members = [lone], data-dir = {{Quoted(_folder)}} }
             """);
         Consensus.Get(other);
         var (here, there) = (_cluster.Client("session-ttl = 10m"), ReplicatedLocks.Get(other));

@@ -142,7 +142,7 @@ public sealed class DirectClientSpec : IAsyncLifetime
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port}}, public-port = {{_proxy.Port}} }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               cluster { roles = ["consensus", "consensus-node.node-1"], seed-nodes = ["{{Contact}}"], downing-provider-class = "" }
-              consensus { node-id = node-1, members = [node-1], data-dir = "{{_folder}}" }
+              consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(_folder)}} }
             }
             """).WithFallback(hasOurTransport ? Consensus.ThreadsConfig() : Config.Empty));
         Consensus.Get(_voter);

@@ -71,7 +71,7 @@ public sealed partial class DocsSpec
               loglevel = OFF
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
               cluster { log-info = off, seed-nodes = [] }
-              consensus.data-dir = "{{folder}}"
+              consensus.data-dir = {{Quoted(folder)}}
             }
             """).WithFallback(ConfigurationFactory.ParseString(shown)));
 

@@ -99,7 +99,7 @@ public sealed class AdviceSpec : IAsyncLifetime
             akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [], retry-interval = 200ms }
             akka.persistence.journal.plugin = akka.persistence.journal.sql
             akka.persistence.journal.sql {
-              provider-name = SQLite.MS, connection-string = "Data Source={{_folder}}/events.db;Pooling=false"
+              provider-name = SQLite.MS, connection-string = {{Quoted($"Data Source={_folder}/events.db;Pooling=false")}}
               replay-filter.mode = {{mode}}
             }
             """);

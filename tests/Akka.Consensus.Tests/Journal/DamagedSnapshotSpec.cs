@@ -51,7 +51,8 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         await voter.LockOnceAsync();
 
         // Opened once, so that the damage never hits the new file.
-        using var file = File.OpenHandle(Path.Combine(_folder, "snapshots.db"), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        using var file = File.OpenHandle(Path.Combine(_folder, "snapshots.db"), FileMode.Open, FileAccess.Write,
+            FileShare.ReadWrite | FileShare.Delete);
 
         // A snapshot stored at that moment may hide the damage: it is in the write-ahead log, and overwrites the damage.
         using var patience = new CancellationTokenSource(Patience);

@@ -55,7 +55,7 @@ public sealed class DeferredMessagesSpec : IDisposable
               consensus {
                 node-id = node-1
                 members = [node-1]
-                data-dir = "{{_folder}}"
+                data-dir = {{Quoted(_folder)}}
                 journal.class = "{{typeof(CountingJournal).FullName}}, {{typeof(CountingJournal).Assembly.GetName().Name}}"
                 {{RestartWatch.Patient}}
               }

@@ -54,7 +54,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
     /// <returns>The row number of the checkpoint.</returns>
     private async Task<long> TrimAsync()
     {
-        foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal.*").Append(Path.Combine(stopped.Folder, "lock")))
+        foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal*").Append(Path.Combine(stopped.Folder, "lock")))
             File.Copy(file, Path.Combine(_folder, Path.GetFileName(file)));
         await using var other = new SoleVoter(Directory.CreateDirectory(Path.Combine(_folder, "other")).FullName);
         var serializer = (SerializerWithStringManifest)other.System.Serialization.FindSerializerForType(typeof(IEvent));

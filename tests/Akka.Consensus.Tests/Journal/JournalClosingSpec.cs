@@ -84,6 +84,6 @@ public sealed class JournalClosingSpec : IDisposable
     }
 
     private ActorSystem Create() => ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
-        akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off, consensus.data-dir = "{{_folder}}" }
+        akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off, consensus.data-dir = {{Quoted(_folder)}} }
         """).WithFallback(Consensus.DefaultConfig()));
 }

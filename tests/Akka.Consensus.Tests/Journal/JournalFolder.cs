@@ -57,7 +57,7 @@ internal sealed class JournalFolder : IDisposable
     {
         File.WriteAllText(other.In("lock"), "\n"); // as left by a process that held the directory exclusively
         foreach (var file in new[] { Journal, WriteAheadLog, Mark }.Where(File.Exists))
-            File.Copy(file, other.In(System.IO.Path.GetFileName(file)), overwrite: true);
+            File.WriteAllBytes(other.In(System.IO.Path.GetFileName(file)), ReadOpenFile(file));
     }
 
     /// <summary>The contents of the files, by path.</summary>

@@ -165,7 +165,7 @@ public abstract class PluginVoterSpec : IDisposable
         await using (var voter = Voter())
             await voter.LockOnceAsync();
         using var reader = ActorSystem.Create("reader", ConfigurationFactory.ParseString($$"""
-            akka.persistence.query.journal.sql { provider-name = "{{Provider}}", connection-string = "{{Connection}}" }
+            akka.persistence.query.journal.sql { provider-name = "{{Provider}}", connection-string = {{Quoted(Connection)}} }
             """).WithFallback(Application));
 
         var events = await PersistenceQuery.Get(reader).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier)
@@ -238,9 +238,9 @@ public abstract class PluginVoterSpec : IDisposable
     internal static Config Plugins(string provider, string connection) => ConfigurationFactory.ParseString($$"""
         akka.persistence {
           journal.plugin = "akka.persistence.journal.sql"
-          journal.sql { provider-name = "{{provider}}", connection-string = "{{connection}}", circuit-breaker.reset-timeout = 100ms }
+          journal.sql { provider-name = "{{provider}}", connection-string = {{Quoted(connection)}}, circuit-breaker.reset-timeout = 100ms }
           snapshot-store.plugin = "akka.persistence.snapshot-store.sql"
-          snapshot-store.sql { provider-name = "{{provider}}", connection-string = "{{connection}}" }
+          snapshot-store.sql { provider-name = "{{provider}}", connection-string = {{Quoted(connection)}} }
         }
         """).WithFallback(SqlPersistence.DefaultConfiguration);
 

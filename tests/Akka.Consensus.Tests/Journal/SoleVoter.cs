@@ -16,7 +16,7 @@ internal sealed class SoleVoter : IAsyncDisposable
               cluster.roles = ["consensus", "consensus-node.{{id}}", "consensus-group.default"]
               cluster { log-info = off, downing-provider-class = "", {{TestCluster.Swift}} }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus { node-id = {{id}}, members = [{{id}}], data-dir = "{{folder}}", restart.max-backoff = 200ms
+              consensus { node-id = {{id}}, members = [{{id}}], data-dir = {{Quoted(folder)}}, restart.max-backoff = 200ms
                 client.session-ttl = 10m, {{RestartWatch.Patient}}, {{settings}} }
             }
             """).WithFallback(further ?? Config.Empty));

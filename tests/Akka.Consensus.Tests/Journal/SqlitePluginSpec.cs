@@ -169,7 +169,7 @@ public sealed class SqlitePluginSpec(StoppedPluginVoter stopped) : PluginVoterSp
     private void Copy()
     {
         Directory.CreateDirectory(Folder);
-        foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal.*").Append(Path.Combine(stopped.Folder, "lock")))
+        foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal*").Append(Path.Combine(stopped.Folder, "lock")))
             File.Copy(file, Path.Combine(Folder, Path.GetFileName(file)));
         Execute(stopped.Connection, $"VACUUM INTO '{Folder}.db'");
     }

@@ -139,7 +139,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
 
     private void Copy()
     {
-        foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal.*").Append(Path.Combine(stopped.Folder, "lock")))
+        foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal*").Append(Path.Combine(stopped.Folder, "lock")))
             File.Copy(file, Path.Combine(_folder, Path.GetFileName(file)));
     }
 

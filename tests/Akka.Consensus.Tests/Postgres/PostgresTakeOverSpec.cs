@@ -97,7 +97,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         // Starts only the plugins, because a voter would stop its roles as soon as it notices.
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
-            akka.consensus { node-id = node-1, data-dir = "{{_folder}}" }
+            akka.consensus { node-id = node-1, data-dir = {{Quoted(_folder)}} }
             akka.consensus.journal { store = postgresql, connection-string = "{{server.ConnectionTo(_database)}}" }
             """).WithFallback(Consensus.DefaultConfig()));
         try

@@ -24,7 +24,7 @@ public sealed class SilentConnectionsSpec
             remote.dot-netty.tcp { port = {{port}}, public-port = {{proxy.Port}}, public-hostname = "127.0.0.1" }
             cluster { roles = ["consensus", "consensus-node.node-1"], seed-nodes = ["{{address}}"], log-info = off
               downing-provider-class = "" }
-            consensus { node-id = node-1, members = [node-1], data-dir = "{{folder}}" }
+            consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(folder)}} }
             """);
         using var client = Start("client", threads, $$"""
             actor.provider = remote

@@ -121,6 +121,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A connection whose peer reads nothing should time out, although the kernel by default would keep it forever")]
+    [Trait("Tier", "gate")] // only Linux has TCP_USER_TIMEOUT
     public async Task A_connection_whose_other_side_takes_nothing_should_break()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

@@ -39,6 +39,18 @@ public sealed class LostDiskSpec : IDisposable
         Assert.Equal(1, cluster.CountEvents(1));
     }
 
+    [Fact(DisplayName = "A node that stops should close the journal of its maps, because Windows cannot delete an open file")]
+    public async Task A_node_that_stops_should_close_its_journal()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = two-phase", voters: 1);
+        await cluster[0].PutAsync("ada", "100");
+        Assert.True(cluster.IsJournalOpen(0));
+
+        await cluster.StopAsync(0);
+
+        await UntilAsync(() => !cluster.IsJournalOpen(0));
+    }
+
     [Fact(DisplayName = "A copy that is in doubt about the first write should not report that it is empty")]
     public async Task A_copy_in_doubt_should_not_say_that_it_is_empty()
     {
@@ -66,7 +78,8 @@ public sealed class LostDiskSpec : IDisposable
         var store = ConfigurationFactory.ParseString($$"""
             akka.persistence.snapshot-store {
               plugin = "akka.persistence.snapshot-store.sql"
-              sql { connection-string = "Data Source={{Path.Combine(_folder, "snapshots.db")}};Pooling=false", provider-name = "SQLite.MS" }
+              sql { connection-string = {{Quoted($"Data Source={Path.Combine(_folder, "snapshots.db")};Pooling=false")}}
+                    provider-name = "SQLite.MS" }
             }
             """).WithFallback(SqlPersistence.DefaultConfiguration);
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase", voters: 1,
@@ -92,7 +105,7 @@ public sealed class LostDiskSpec : IDisposable
     {
         var snapshots = Path.Combine(_folder, "snapshots");
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase", voters: 1,
-            config: ConfigurationFactory.ParseString($"akka.persistence.snapshot-store.local.dir = \"{snapshots}\""));
+            config: ConfigurationFactory.ParseString($"akka.persistence.snapshot-store.local.dir = {Quoted(snapshots)}"));
 
         await cluster[0].PutAsync("ada", "100");
 

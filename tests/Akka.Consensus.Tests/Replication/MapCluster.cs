@@ -56,10 +56,12 @@ public sealed class MapCluster : IAsyncDisposable
         await _cluster.StopAsync(node);
         if (!losesMaps)
             return;
-        SqliteConnection.ClearAllPools(); // otherwise this process would keep using the deleted file
         foreach (var file in Directory.GetFiles(_cluster.DataOf(node), "maps.db*"))
             File.Delete(file);
     }
+
+    /// <summary>Whether a node's map journal is open. SQLite deletes the write-ahead log when the last connection closes.</summary>
+    public bool IsJournalOpen(int node) => File.Exists(Path.Combine(_cluster.DataOf(node), "maps.db-wal"));
 
     /// <summary>Starts a node that was stopped.</summary>
     public void StartAgain(int node, string? map = null)
@@ -92,7 +94,7 @@ public sealed class MapCluster : IAsyncDisposable
     /// <summary>Runs a statement on the journal of a node's maps.</summary>
     public object? Execute(int node, string sql)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(_cluster.DataOf(node), "maps.db")}");
+        using var connection = new SqliteConnection($"Data Source={Path.Combine(_cluster.DataOf(node), "maps.db")};Pooling=false");
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = sql;

@@ -63,7 +63,7 @@ public sealed class HardenedApplicationSpec
         using var host = TestHost.Create(akka => akka.WithHardenedSerialization().AddHocon($$"""
             akka.persistence {
               journal.inmem.class = "{{typeof(SerializingJournal).FullName}}, {{typeof(SerializingJournal).Assembly.GetName().Name}}"
-              snapshot-store { plugin = "akka.persistence.snapshot-store.local", local.dir = "{{folder.Replace('\\', '/')}}" }
+              snapshot-store { plugin = "akka.persistence.snapshot-store.local", local.dir = {{Quoted(folder)}} }
             }
             """, HoconAddMode.Prepend));
         await host.StartAsync();

@@ -251,7 +251,7 @@ public sealed class UntrustedModeSpec : IDisposable
             akka {
               actor.provider = cluster
               cluster { roles = [consensus, consensus-node.node-1], log-info = off }
-              consensus { node-id = node-1, members = [node-1], data-dir = "{{data}}", client.session-ttl = 60s }
+              consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(data)}}, client.session-ttl = 60s }
             }
             """, isUntrusted);
         await Cluster.Cluster.Get(voter).JoinAsync(AddressOf(voter), new CancellationTokenSource(Patience).Token);

@@ -119,7 +119,7 @@ public sealed class MachineAdapterSpec : IDisposable
     {
         var mark = CrashMark.Open(MarkFile, Build);
         mark.Begin(command);
-        var left = File.ReadAllBytes(MarkFile);
+        var left = ReadOpenFile(MarkFile);
         mark.Dispose();
         File.WriteAllBytes(MarkFile, left);
         return mark.Found;

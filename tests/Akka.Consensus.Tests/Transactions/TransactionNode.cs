@@ -38,7 +38,7 @@ public sealed class TransactionNode : IAsyncLifetime
               cluster { roles = ["consensus", "consensus-node.node-1"], log-info = off, downing-provider-class = "", {{TestCluster.Swift}} }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               consensus {
-                node-id = node-1, members = [node-1], data-dir = "{{Path.Combine(_folder, "node")}}"
+                node-id = node-1, members = [node-1], data-dir = {{Quoted(Path.Combine(_folder, "node"))}}
                 transactions { retry-interval = 2s, suspicion-timeout = 8s, snapshot-interval = 10 }
                 state-machines.{{Counter}} = "{{typeof(Samples.Counter).AssemblyQualifiedName}}"
               }
@@ -47,11 +47,11 @@ public sealed class TransactionNode : IAsyncLifetime
                 serialization-bindings { "{{typeof(ImmutableDictionary<string, long>).AssemblyQualifiedName}}" = bank }
               }
               persistence {
-                journal { plugin = "akka.persistence.journal.sql", sql { connection-string = "{{ApplicationStore}}"
+                journal { plugin = "akka.persistence.journal.sql", sql { connection-string = {{Quoted(ApplicationStore)}}
                   provider-name = "SQLite.MS" } }
-                query.journal.sql { connection-string = "{{ApplicationStore}}", provider-name = "SQLite.MS", refresh-interval = 50ms
+                query.journal.sql { connection-string = {{Quoted(ApplicationStore)}}, provider-name = "SQLite.MS", refresh-interval = 50ms
                   journal-sequence-retrieval.query-delay = 50ms }
-                snapshot-store { plugin = "akka.persistence.snapshot-store.sql", sql { connection-string = "{{ApplicationStore}}"
+                snapshot-store { plugin = "akka.persistence.snapshot-store.sql", sql { connection-string = {{Quoted(ApplicationStore)}}
                   provider-name = "SQLite.MS" } }
               }
             }

@@ -127,14 +127,14 @@ public sealed class ReleasedDataSpec : IDisposable
     /// <summary>Starts a named voter with the id that its folder has.</summary>
     private SoleVoter StartNamed(int format)
     {
-        var named = ConfigurationFactory.ParseString($"akka.consensus {{ name = pod-0, data-dir = \"{_folder}\" }}");
+        var named = ConfigurationFactory.ParseString($"akka.consensus {{ name = pod-0, data-dir = {Quoted(_folder)} }}");
         var id = Consensus.Identify(named).GetString("akka.consensus.node-id");
         Assert.Equal(format == 3 ? "pod-0~cdf2cdac" : "pod-0~faea47fe", id);
         return new SoleVoter(_folder, $"name = pod-0, voters = 1, members = []\n{Settings}", id);
     }
 
     private static OfflineNode Offline(string id, string folder) =>
-        new(ConfigurationFactory.ParseString($"akka.consensus {{ node-id = {id}, join = on, data-dir = \"{folder}\" }}"));
+        new(ConfigurationFactory.ParseString($"akka.consensus {{ node-id = {id}, join = on, data-dir = {Quoted(folder)} }}"));
 
     private static async Task AssertEachKindOfLockAsync(IReplicatedLocks locks, string place)
     {

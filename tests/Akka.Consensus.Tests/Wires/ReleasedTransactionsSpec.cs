@@ -39,7 +39,7 @@ public sealed class ReleasedTransactionsSpec : IDisposable
     {
         await ZipFile.ExtractToDirectoryAsync(
             Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released", file), _folder);
-        var database = $"provider-name = SQLite.MS, connection-string = \"Data Source={_folder}/application.db;Pooling=false\"";
+        var database = $"provider-name = SQLite.MS, connection-string = {Quoted($"Data Source={_folder}/application.db;Pooling=false")}";
         var application = ConfigurationFactory.ParseString($$"""
             akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [] }
             akka.persistence {
