@@ -13,7 +13,7 @@ namespace Akka.Consensus.Hosting;
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
 /// Degraded while the session is suspended, because the cluster has not responded for half its time to live. Also degraded by a lease
 /// that stays refused, a second or wrong Akka cluster, an unrecognized version of Akka.NET, a stuck transaction, or a participant that
-/// cannot recover or may lose a vote. Sends no request.
+/// cannot recover or may lose a vote, and by a worker whose fencing guard has another group's token. Sends no request.
 /// </summary>
 public sealed class SessionHealthCheck : IAkkaHealthCheck
 {
@@ -33,6 +33,7 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
             ParticipantProblems.Of(system).Degrading.FirstOrDefault(),
             Actors.ActiveTransactions.Get(system).DescribeStuck(Consensus.Get(system).Settings.TransactionStuckAfter),
             RefusedLeases.Of(system).Problems.ToList() is [var first, ..] refused ? $"Refused leases: {refused.Count}. {first}" : null,
+            ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client.ForeignTokens.Problem,
             Workaround.ProblemOf(system),
         ];
         var text = string.Join(' ', problems.OfType<string>());

@@ -60,12 +60,13 @@ public static class WhileHeldExtensions
         where TGrant : class
     {
         var delay = new RetryDelay(FirstDelay, LongestDelay, runtime.Random);
+        var failures = new WorkFailures();
         while (true)
         {
             if (await TryAcquireAsync(acquire, stop).ConfigureAwait(false) is { } grant)
             {
                 var held = handleOf(grant);
-                var isDone = await WorkAsync(held, ended => work(grant, ended), stop).ConfigureAwait(false);
+                var isDone = await WorkAsync(held, ended => work(grant, ended), failures, stop).ConfigureAwait(false);
                 stop.ThrowIfCancellationRequested();
                 if (isDone)
                     return;
@@ -93,7 +94,8 @@ public static class WhileHeldExtensions
     }
 
     /// <summary>Runs the work and releases the lock. False if the work must run again.</summary>
-    private static async Task<bool> WorkAsync(LockHandle held, Func<CancellationToken, Task> work, CancellationToken stop)
+    private static async Task<bool> WorkAsync(LockHandle held, Func<CancellationToken, Task> work, WorkFailures failures,
+        CancellationToken stop)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, stop);
         try
@@ -109,8 +111,7 @@ public static class WhileHeldExtensions
         catch (Exception failure) when (held.State == LockState.Lost || failure is StaleTokenException)
         {
             // The resource can know of a newer holder before this process does.
-            held.Log.Warning("The work under '{0}' failed after its lock was lost or its token was refused: {1}", held.Name,
-                failure.Message);
+            failures.Report(held, failure);
             return false;
         }
         finally

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Consensus.Core.Locks;
+using Akka.Event;
 
 namespace Akka.Consensus.Fencing;
 
@@ -25,6 +27,7 @@ public sealed class FencedReceiver : UntypedActor
     private readonly Props _guarded;
     private readonly FencingGuard _guard;
     private IActorRef _child = ActorRefs.Nobody;
+    private FencingToken _explained;
 
     /// <summary>Creates a receiver. Use <see cref="Props(Props, FencingGuard)"/> instead.</summary>
     public FencedReceiver(Props guarded, FencingGuard guard)
@@ -82,8 +85,16 @@ public sealed class FencedReceiver : UntypedActor
     private void Receive(Fenced fenced)
     {
         if (_guard.TryAccept(fenced.Token))
+        {
             _child.Forward(fenced.Message);
-        else
-            Sender.Tell(new StaleToken(fenced.Token, _guard.Newest!.Value));
+            return;
+        }
+
+        // One warning for each newest token, however many messages are refused.
+        var newest = _guard.Newest!.Value;
+        if (newest != _explained)
+            Context.GetLogger().Warning("{0}", RefusalText.OfStaleToken(Self.Path.Name, fenced.Token, newest, RefusalText.ResetInMemory));
+        _explained = newest;
+        Sender.Tell(new StaleToken(fenced.Token, newest));
     }
 }

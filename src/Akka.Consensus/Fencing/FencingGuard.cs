@@ -63,7 +63,7 @@ public sealed class FencingGuard
         lock (_lock)
         {
             if (token < _newest)
-                throw new StaleTokenException(_resource, token, _newest);
+                throw new StaleTokenException(_resource, token, _newest, RefusalText.ResetInMemory);
             _newest = token;
             work();
         }

@@ -33,6 +33,7 @@ public sealed class SqlFencingGuard
     private readonly string _create;
     private readonly string _raise;
     private readonly string _read;
+    private readonly string _reset;
 
     /// <summary>Creates a guard that uses a table.</summary>
     /// <param name="table">The table's name, optionally with its schema: ASCII letters, digits and underscores.</param>
@@ -52,6 +53,7 @@ public sealed class SqlFencingGuard
         _raise = $"INSERT INTO {table} AS kept (resource, token) VALUES (@resource, @token) "
             + "ON CONFLICT (resource) DO UPDATE SET token = excluded.token WHERE kept.token <= excluded.token";
         _read = $"SELECT token FROM {table} WHERE resource = @resource";
+        _reset = RefusalText.ResetInTable(table);
     }
 
     /// <summary>Creates the table if it does not exist. Call it once, where the application creates its own tables.</summary>
@@ -105,7 +107,7 @@ public sealed class SqlFencingGuard
             return;
         var newest = await FindNewestAsync(transaction, resource, cancellationToken).ConfigureAwait(false);
         throw new StaleTokenException(resource, token, newest ?? throw new InvalidOperationException(
-            $"The database refused the token {token} for '{resource}', but has no newer one. Check whether its row was deleted."));
+            $"The database refused the token {token} for '{resource}', but has no newer one. Check whether its row was deleted."), _reset);
     }
 
     /// <summary>Returns the newest token of a resource, as the transaction sees it; null if there is none.</summary>

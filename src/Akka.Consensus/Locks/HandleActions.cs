@@ -18,4 +18,7 @@ internal sealed record HandleActions(
 
     /// <summary>The log for losses; null if the host reports them itself.</summary>
     public Session.SessionLog? Losses { get; init; }
+
+    /// <summary>Where work reports a guard that has another group's token; null for nowhere.</summary>
+    public Fencing.ForeignTokens? ForeignTokens { get; init; }
 }

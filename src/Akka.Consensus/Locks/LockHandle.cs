@@ -107,6 +107,8 @@ public sealed class LockHandle : IAsyncDisposable
 
     internal Akka.Event.ILoggingAdapter Log => _actions.Log;
 
+    internal Fencing.ForeignTokens? ForeignTokens => _actions.ForeignTokens;
+
     internal ClientRuntime Runtime => _lease.Runtime;
 
     internal SessionId Session => _lease.Session;

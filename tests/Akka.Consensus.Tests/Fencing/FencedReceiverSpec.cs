@@ -51,6 +51,22 @@ public sealed class FencedReceiverSpec() : Akka.TestKit.Xunit2.TestKit("akka.tes
         ExpectMsg("a");
     }
 
+    [Fact]
+    public void Refusals_should_be_explained_in_one_warning()
+    {
+        var (receiver, log, late) = (Receiver(), CreateTestProbe(), CreateTestProbe());
+        Sys.EventStream.Subscribe(log, typeof(Event.Warning));
+
+        receiver.Tell(new Fenced(New, "new"));
+        receiver.Tell(new Fenced(Old, "a"), late);
+        receiver.Tell(new Fenced(Old, "b"), late);
+        late.ReceiveN(2);
+        log.Ref.Tell("end");
+
+        Assert.Matches("another group.*restart the process", log.ExpectMsg<Event.Warning>().Message.ToString());
+        log.ExpectMsg("end");
+    }
+
     [Fact(DisplayName = "A refusal should not be answered, or two receivers would reply to each other forever")]
     public void A_refusal_should_not_be_answered()
     {

@@ -33,6 +33,7 @@ internal sealed class SessionClient
         SessionLog? losses = null)
     {
         Settings = settings;
+        ForeignTokens = new(() => settings.Runtime.Now);
         _end = new SystemTermination(ended);
         _acquires = new CallLimit(settings.Core.MaxOperations);
         _queries = new CallLimit(settings.Core.MaxQueries);
@@ -42,6 +43,7 @@ internal sealed class SessionClient
             Group = settings.Group,
             Log = log,
             Losses = losses,
+            ForeignTokens = ForeignTokens,
         };
         _post = start(host => new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries, _watches), Current));
     }
@@ -72,6 +74,8 @@ internal sealed class SessionClient
     public CallerSource Callers { get; init; } = new(node: null);
 
     public CurrentSession Current { get; } = new();
+
+    public Fencing.ForeignTokens ForeignTokens { get; }
 
     /// <summary>The maximum number of acquires that are in progress or hold their lock.</summary>
     public int MaxOperations => Settings.Core.MaxOperations;
