@@ -15,7 +15,7 @@ internal static partial class Samples
         // sample begin
         services.AddHealthChecks();
         services.AddReplicatedLocks();
-        services.AddConsensusSafeStop(TimeSpan.FromHours(1));
+        services.AddConsensusSafeStop(TimeSpan.FromMinutes(9));
         services.AddAkka("shop", akka => akka
             .WithRemoting("0.0.0.0", 4053, publicHostname: configuration["PublicHostName"])
             .WithClustering(new ClusterOptions { Roles = ["shop"] })
