@@ -21,8 +21,9 @@ public sealed record LockOptions
     public TimeSpan Delay { get; init; }
 
     /// <summary>
-    /// The maximum time to hold the lock; null, or more than ten years, for no limit. Afterwards the lock is lost: the next waiter gets it
-    /// immediately, or after <see cref="Delay"/>. The client's clock measures it from when the handle was created.
+    /// The maximum time to hold the lock; null, or more than ten years, for no limit. Afterwards the lock is lost. The client's clock
+    /// measures the time from when the handle was created, and the client reports the loss to the group. If the holder is paused or
+    /// reaches no quorum, the lock is freed only when its session expires. The next waiter also waits for <see cref="Delay"/>.
     /// </summary>
     public TimeSpan? MaxHold { get; init; }
 
