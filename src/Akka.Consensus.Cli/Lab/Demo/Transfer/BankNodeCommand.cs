@@ -44,13 +44,13 @@ internal static class BankNodeCommand
     }
 
     /// <summary>The application's journal, separate from that of the voter.</summary>
-    private static Config JournalOfBank(string folder) => ConfigurationFactory.ParseString($$"""
+    internal static Config JournalOfBank(string folder) => ConfigurationFactory.ParseString($$"""
         akka.persistence.journal {
           plugin = "akka.persistence.journal.sql"
           sql {
             class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
             provider-name = "SQLite.MS"
-            connection-string = "Data Source={{Path.Combine(folder, "bank.db")}}"
+            connection-string = {{HoconFiles.Quoted($"Data Source={Path.Combine(folder, "bank.db")}")}}
           }
         }
         """).WithFallback(Akka.Persistence.Sql.SqlPersistence.DefaultConfiguration);
