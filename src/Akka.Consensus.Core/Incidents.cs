@@ -22,7 +22,10 @@ public enum IncidentKind
 /// <param name="Count">The number of its locks.</param>
 internal sealed record SeenIncident(IncidentKind Kind, TimeSpan Age, string Name, string Who, string Text, int Count)
 {
-    public int Size => WireSize.Of(3, Name, Who, Text);
+    /// <summary>The node of the client; null if it is unknown.</summary>
+    public string? Node { get; init; }
+
+    public int Size => WireSize.Of(3, Name, Who, Text, Node);
 }
 
 /// <summary>
@@ -35,7 +38,7 @@ internal sealed class Incidents(IncidentKind kind)
     private readonly List<(TimeSpan At, SeenIncident Incident)> _latest = [];
 
     /// <summary>Losses of one client at one time are one incident.</summary>
-    public void Add(TimeSpan now, string name, string who, string text = "")
+    public void Add(TimeSpan now, string name, string who, string text = "", string? node = null)
     {
         if (kind == IncidentKind.Loss && _latest is [.., var (at, last)] && (at, last.Who, last.Text) == (now, who, text))
         {
@@ -45,7 +48,7 @@ internal sealed class Incidents(IncidentKind kind)
 
         if (_latest.Count == Capacity)
             _latest.RemoveAt(0);
-        _latest.Add((now, new SeenIncident(kind, TimeSpan.Zero, name, who, text, Count: 1)));
+        _latest.Add((now, new SeenIncident(kind, TimeSpan.Zero, name, who, text, Count: 1) { Node = node }));
     }
 
     /// <summary>The newest first.</summary>

@@ -185,7 +185,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             case ClientMessage ask when proposer.Phase is not Phase.Leading || IsSealed:
                 ForwardOrRedirect(now, ask, effects);
                 break;
-            case ClientCommands ask when handOver.IsUnderWay:
+            case ClientCommands ask when handOver.IsUnderWay || AwaitsReset:
                 ForwardOrRedirect(now, ask, effects);
                 break;
             case ClientCommands commands:
@@ -268,6 +268,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     /// <summary>The quorums of a membership. Learners are in none.</summary>
     protected virtual Quorum QuorumOf(Membership membership) => membership.ToQuorum();
+
+    /// <summary>A session that was opened now would be closed with those of the last run.</summary>
+    private bool AwaitsReset => ResetFloor is not null;
 
     private bool Votes => _isAdmitted && quorum.Members.Contains(self);
 
@@ -446,7 +449,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         knowsLeader &= !(ask.IsForwarded && now < _deferUntil);
         if (knowsLeader)
             _waiting.Clear();
-        else if (election.SuspectsLeader || IsSealed || handOver.IsLeaving || now < _deferUntil)
+        else if (election.SuspectsLeader || IsSealed || handOver.IsLeaving || AwaitsReset || now < _deferUntil)
             _waiting.Add(ask.Client);
         if (knowsLeader && !ask.IsForwarded)
             effects.Send(RoleAddress.Proposer(leader), ask with { IsForwarded = true });

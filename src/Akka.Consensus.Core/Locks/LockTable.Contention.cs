@@ -120,7 +120,8 @@ internal partial class LockTable
         var (length, isLost) = (Now - claim.Since ?? TimeSpan.Zero, kind is LockEventKind.Lost or LockEventKind.Revoked);
         _counts.Add(Now, name, new PrefixCount("", kind == LockEventKind.Granted ? 1 : 0, hasWaited ? 1 : 0,
             hasWaited ? length : default, isLost || kind == LockEventKind.Released ? length : default, isLost ? 1 : 0));
+        var session = claim.Owner.Session;
         if (isLost)
-            _losses.Add(Now, name, _describe(claim.Owner.Session) ?? "", kind == LockEventKind.Revoked ? by ?? "" : "");
+            _losses.Add(Now, name, _describe(session) ?? "", kind == LockEventKind.Revoked ? by ?? "" : "", NodeOf(session));
     }
 }

@@ -57,7 +57,11 @@ internal partial class LockTable
 
         // Nodes may know different callers, so only the incident names them. The answer and the history are replicated state.
         if (Now != History.NoTime)
-            _deadlocks.Add(Now, request.Name, describe(claim.Owner.Session) ?? "", DeadlockText.Of(cycle, describe, CallerOf));
+        {
+            var session = claim.Owner.Session;
+            _deadlocks.Add(Now, request.Name, describe(session) ?? "", DeadlockText.Of(cycle, describe, CallerOf), NodeOf(session));
+        }
+
         RemoveWaiter(claim);
         GrantToWaiters(index, claim);
         var text = DeadlockText.Of(cycle, describe);

@@ -86,8 +86,8 @@ internal partial class LockTable : IRequestStateMachine
             _ => LockEventKind.Ended,
         }, session, by);
         _revoked.End(session.Session);
-        _callers.End(session.Session);
         EndSession(index, session.Session, isLost: how != SessionEnd.Closed);
+        _callers.End(session.Session);
     }
 
     /// <inheritdoc/>

@@ -42,7 +42,12 @@ public sealed class ConsensusInspector
         // Only an answer to a query shows that there is a quorum.
         var downed = await source.SearchAsync(ClusterLocks.DownedPrefix, after: "").ConfigureAwait(false);
         var contention = await FindContentionAsync(source).ConfigureAwait(false);
-        var splits = AkkaCluster.ProblemsOf(await AkkaCluster.ReadAsync(source).ConfigureAwait(false)).ToList();
+        var clusters = await AkkaCluster.ReadAsync(source).ConfigureAwait(false);
+        var splits = AkkaCluster.ProblemsOf(clusters).ToList();
+
+        // A view may still show a downed instance as up.
+        var up = clusters.SelectMany(cluster => cluster.Members).Where(m => m is { Status: "up", IsReachable: true })
+            .Where(m => !downed.Items.Any(l => l.Name == ClusterLocks.Downed(m.Id))).Select(m => ClusterLocks.AddressOf(m.Id)).ToHashSet();
         var summary = Diagnosis.Of(source.Status, hasQuorum: source.Only is null, contention);
         return summary with
         {
@@ -52,7 +57,8 @@ public sealed class ConsensusInspector
             [
                 .. downed.Items.OrderByDescending(l => l.Token.Value)
                     .Where(l => ClusterLocks.NamesMember(l.Name))
-                    .Select(l => new DownedMember(ClusterLocks.AddressOf(l.Name[ClusterLocks.DownedPrefix.Length..]), l.Value ?? "")),
+                    .Select(l => new DownedMember(ClusterLocks.AddressOf(l.Name[ClusterLocks.DownedPrefix.Length..]), l.Value ?? ""))
+                    .Select(member => member with { IsUpAgain = up.Contains(member.Address) }),
             ],
         };
     }
@@ -66,7 +72,9 @@ public sealed class ConsensusInspector
         var now = source.Now;
         return new LockActivity(answer.Window,
             [.. answer.Prefixes.Select(p => new PrefixActivity(p.Prefix, p.Acquires, p.Waits, p.Waited, p.Held, p.Losses))],
-            [.. answer.Incidents.Select(i => new Incident(i.Kind, StatusMapping.Before(now, i.Age), i.Name, i.Who, i.Text, i.Count))]);
+            [.. answer.Incidents.Select(Dated)]);
+
+        Incident Dated(SeenIncident i) => new(i.Kind, StatusMapping.Before(now, i.Age), i.Name, i.Who, i.Text, i.Count) { Node = i.Node };
     }
 
     /// <summary>Reads from the leader or, if no quorum answers soon, from the node that has told the status.</summary>

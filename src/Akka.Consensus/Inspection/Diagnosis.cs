@@ -19,7 +19,10 @@ internal static class Diagnosis
                 : "If this persists for more than a few seconds, see the nodes' logs.";
             return new GroupSummary(IsHealthy: false,
                 $"The group has no quorum. No lock is granted until {voters / 2 + 1} of the {voters} voters are available.",
-                [.. SecondGroup.Problems(status.ForeignMembers), remedy], status, contention);
+                [.. SecondGroup.Problems(status.ForeignMembers), remedy], status, contention)
+            {
+                LacksQuorum = true,
+            };
         }
 
         var sick = status.Members.Where(m => m.Health is not (MemberHealth.Healthy or MemberHealth.Unknown) || !m.Reachable).ToList();
@@ -54,7 +57,9 @@ internal static class Diagnosis
         _ => "No requests are waiting for a lock.",
     };
 
-    public static string Of(DownedMember member) => $"{member.Address} was downed. {member.Reason}";
+    public static string Of(DownedMember member) => member.IsUpAgain
+        ? $"{member.Address} is up again. Its previous instance was removed for this reason: {member.Reason}"
+        : $"{member.Address} was downed. {member.Reason}";
 
     public static string Who(RootBlocker blocker) => blocker.Holder is { } holder
         ? Words.Who(holder) + (blocker.IsInCycle ? " (in a deadlock)" : "")

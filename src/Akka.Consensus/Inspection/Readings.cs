@@ -65,7 +65,11 @@ public sealed record PrefixActivity(string Prefix, long Acquires, long Waits, Ti
 /// <param name="Who">The client, or the former leader.</param>
 /// <param name="Text">The cycle of a deadlock, or the operator who took the lock away; else empty.</param>
 /// <param name="Count">The number of locks that the client lost at that time; else 1.</param>
-public sealed record Incident(IncidentKind Kind, DateTimeOffset Time, string Name, string Who, string Text, int Count);
+public sealed record Incident(IncidentKind Kind, DateTimeOffset Time, string Name, string Who, string Text, int Count)
+{
+    /// <summary>The node of the client; null if it is unknown, or if the client is outside the cluster.</summary>
+    public string? Node { get; init; }
+}
 
 /// <summary>How a group is.</summary>
 /// <param name="IsHealthy">Whether a quorum answers, and no voter, state machine, transaction or participant has a problem.</param>
@@ -83,10 +87,17 @@ public sealed record GroupSummary(bool IsHealthy, string Health, IReadOnlyList<s
     public IReadOnlyList<DownedMember> Downed { get; init; } = [];
 
     /// <summary>Risks in the group's settings, with what to do. They do not affect <see cref="IsHealthy"/>.</summary>
-    public IReadOnlyList<string> Notices => Diagnosis.NoticesOf(Status);
+    /// <remarks>Empty without a quorum, when a restart for a setting would only prolong the outage.</remarks>
+    public IReadOnlyList<string> Notices => LacksQuorum ? [] : Diagnosis.NoticesOf(Status);
+
+    internal bool LacksQuorum { get; init; }
 }
 
 /// <summary>A decision to down a member of an Akka cluster.</summary>
 /// <param name="Address">The member, as <c>system@host:port</c>.</param>
 /// <param name="Reason">Why it was downed.</param>
-public sealed record DownedMember(string Address, string Reason);
+public sealed record DownedMember(string Address, string Reason)
+{
+    /// <summary>Whether a new instance is up at this address.</summary>
+    public bool IsUpAgain { get; init; }
+}

@@ -65,7 +65,8 @@ internal static partial class Words
     {
         { Kind: IncidentKind.LeaderChange } => $"{incident.Name} took over as the leader from {incident.Who}",
         { Kind: IncidentKind.Deadlock } => $"A deadlock was refused: {Digest().Replace(incident.Text, "")}",
-        _ => $"{Process(incident.Who)} lost '{incident.Name}'" + (incident.Count > 1 ? $" and {incident.Count - 1} more" : "")
+        _ => $"{incident.Node ?? Process(incident.Who)} lost '{incident.Name}'"
+            + (incident.Count > 1 ? $" and {incident.Count - 1} more" : "")
             + (incident.Text.Length > 0 ? $", force-released by {incident.Text}" : ""),
     };
 

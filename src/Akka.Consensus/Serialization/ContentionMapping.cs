@@ -43,7 +43,7 @@ internal static class ContentionMapping
         { BodyCase: Body.ContentionAnswer, ContentionAnswer: var a } => new ContentionAnswer(a.Id, [.. a.Locks.Select(FromProto)], a.Count),
         { BodyCase: Body.ActivityAnswer, ActivityAnswer: var a } => new ActivityAnswer(a.Id, new TimeSpan(a.WindowTicks),
             [.. a.Prefixes.Select(p => new PrefixCount(p.Prefix, p.Acquires, p.Waits, new(p.WaitedTicks), new(p.HeldTicks), p.Losses))],
-            [.. a.Incidents.Select(i => new SeenIncident((IncidentKind)i.Kind, new TimeSpan(i.AgeTicks), i.Name, i.Who, i.Text, i.Count))]),
+            [.. a.Incidents.Select(FromProto)]),
         _ => throw CommandMapping.Unknown("message"),
     };
 
@@ -103,6 +103,17 @@ internal static class ContentionMapping
         Losses = count.Losses,
     };
 
-    private static Proto.Incident ToProto(SeenIncident seen) =>
-        new() { Kind = (int)seen.Kind, AgeTicks = seen.Age.Ticks, Name = seen.Name, Who = seen.Who, Text = seen.Text, Count = seen.Count };
+    private static Proto.Incident ToProto(SeenIncident seen) => new()
+    {
+        Kind = (int)seen.Kind,
+        AgeTicks = seen.Age.Ticks,
+        Name = seen.Name,
+        Who = seen.Who,
+        Text = seen.Text,
+        Count = seen.Count,
+        Node = seen.Node ?? "",
+    };
+
+    private static SeenIncident FromProto(Proto.Incident i) =>
+        new((IncidentKind)i.Kind, new TimeSpan(i.AgeTicks), i.Name, i.Who, i.Text, i.Count) { Node = i.Node.Length > 0 ? i.Node : null };
 }

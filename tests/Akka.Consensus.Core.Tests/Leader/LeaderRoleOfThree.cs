@@ -65,13 +65,19 @@ internal sealed class LeaderRoleOfThree
     /// <summary>Gets the node elected, promised by all members and established on an empty log.</summary>
     public void Establish()
     {
+        Elect();
+        foreach (var member in Members)
+            Accept(member, 0);
+    }
+
+    /// <summary>Gets the node elected and promised by all members.</summary>
+    public void Elect()
+    {
         Hear(Ballot.Zero, isContent: false);
         Tick();
         foreach (var member in Members)
             Receive(RoleAddress.Acceptor(member),
                 new Promise(Ballot, Ballot.Zero, LogIndex.Zero, LogIndex.Zero, Fingerprint.Empty, default));
-        foreach (var member in Members)
-            Accept(member, 0);
     }
 
     /// <summary>A member accepts entries up to an index and answers the latest quorum round.</summary>

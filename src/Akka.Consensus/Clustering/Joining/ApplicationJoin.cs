@@ -46,7 +46,11 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
             return "Cluster Bootstrap";
         var usesLog = !HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty
             || config.GetString("akka.consensus.environment", "") != "";
-        return usesLog ? null : "the application's own call of Cluster.Join";
+        if (usesLog)
+            return null;
+        return config.GetBoolean("akka.consensus.development")
+            ? "WithConsensusForDevelopment"
+            : "the application's own call of Cluster.Join";
     }
 
     /// <summary>Akka.Management alone adds the section too. Cluster Bootstrap may be started later, but not without discovery.</summary>

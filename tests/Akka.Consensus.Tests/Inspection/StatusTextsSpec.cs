@@ -1,0 +1,65 @@
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Inspection;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Tests.Clustering;
+using Akka.Consensus.Tests.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Inspection;
+
+/// <summary>What the status and the console say about named nodes.</summary>
+public sealed class StatusTextsSpec : ClusteredHosts
+{
+    [Fact]
+    public async Task A_rolling_restart_should_be_advised_only_with_a_quorum()
+    {
+        var locks = await StartVoterAsync();
+        var status = await locks.GetStatusAsync(Patience);
+        status = status with { Members = [status.Members[0] with { MayBootstrap = true }] };
+
+        Assert.Single(Diagnosis.Of(status, hasQuorum: true, contention: null).Notices);
+        Assert.Empty(Diagnosis.Of(status, hasQuorum: false, contention: null).Notices);
+    }
+
+    [Fact]
+    public async Task A_member_that_is_up_again_should_not_be_reported_as_downed()
+    {
+        var locks = await StartVoterAsync();
+        var (restarted, gone) = (FirstAddress.Split("://")[1], NextAddress.Split("://")[1]);
+        foreach (var address in (string[])[restarted, gone])
+        {
+            await locks.Client.AcquireAsync(new Acquire(ClusterLocks.Downed($"{address}#1"), Waits: true),
+                new LockOptions { Value = "Why." }, Patience, queued: null, CancellationToken.None);
+        }
+
+        var summary = (await new ConsensusInspector(locks).GetSummaryAsync()).Value;
+
+        Assert.Equal([$"{gone} was downed. Why.", $"{restarted} is up again. Its previous instance was removed for this reason: Why."],
+            summary.Downed.Select(Diagnosis.Of));
+    }
+
+    [Fact]
+    public async Task A_loss_should_name_the_node_also_if_its_session_has_ended()
+    {
+        var locks = await StartVoterAsync();
+        var held = await locks.Get("a").AcquireAsync(Patience);
+        var session = Assert.Single(await locks.ListAsync("a", timeout: Patience)).Session;
+        await locks.ForceReleaseAsync("a", held.Token, "ada", Patience);
+        var remote = ReplicatedLocks.Get((await StartAsync(options: new() { ContactPoints = [FirstAddress] })).System());
+        await remote.EndSessionAsync(session, "ada", Patience);
+
+        var losses = (await new ConsensusInspector(remote).GetActivityAsync()).Value.Incidents.Where(i => i.Kind == Core.IncidentKind.Loss);
+
+        Assert.Equal(["shop-0", "shop-0"], losses.Select(loss => Words.Of(loss).Split(" lost ")[0]));
+    }
+
+    /// <summary>Returns when it has published that it is up.</summary>
+    private async Task<ReplicatedLocks> StartVoterAsync()
+    {
+        var locks = (ReplicatedLocks)ReplicatedLocks.Get((await StartAsync()).System());
+        await UntilAsync(async () =>
+            (await locks.ListAsync(timeout: Patience)).Any(held => held.Value?.Contains("|up|", StringComparison.Ordinal) == true));
+        return locks;
+    }
+}
