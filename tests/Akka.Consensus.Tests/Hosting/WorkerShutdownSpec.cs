@@ -78,8 +78,8 @@ public sealed class WorkerShutdownSpec
 
     private async Task<IHost> StartAsync(string hocon, TimeSpan shutdownTimeout)
     {
-        var host = TestHost.Create(akka => akka.WithConsensusForDevelopment().AddHocon(hocon, HoconAddMode.Prepend), services =>
-            services.AddSingleton(_worker).AddLeaderWorker<Worker>("lead").Configure<HostOptions>(o => o.ShutdownTimeout = shutdownTimeout));
+        var host = TestHost.Create(akka => akka.WithConsensusForDevelopment().AddHocon(hocon, HoconAddMode.Prepend), services => services
+            .AddSingleton(_worker).AddLeaderWorker<Worker>("lead").Configure<HostOptions>(o => o.ShutdownTimeout = shutdownTimeout));
         await host.StartAsync();
         await UntilAsync(() => Cluster.Cluster.Get(host.System()).SelfMember.Status == Cluster.MemberStatus.Up);
         return host;
