@@ -52,11 +52,13 @@ public static class WorkerExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentException.ThrowIfNullOrEmpty(name);
         services.AddReplicatedLocks().TryAddScoped<TWorker>();
+        services.TryAddSingleton<WorkerCancellation>();
 
         // AddHostedService would keep only the first service of this type.
         return services.AddSingleton<IHostedService>(provider => new WorkerService(name, provider.GetRequiredService<IReplicatedLocks>,
             locks => prepare(provider, locks), provider.GetRequiredService<ILogger<TWorker>>(),
-            (provider.GetService<IOptions<HostOptions>>()?.Value ?? new HostOptions()).ShutdownTimeout));
+            (provider.GetService<IOptions<HostOptions>>()?.Value ?? new HostOptions()).ShutdownTimeout,
+            provider.GetRequiredService<WorkerCancellation>()));
     }
 
     private static async Task RunAsync<TWorker>(IServiceProvider provider, string name, FencingToken token, Func<Loss?> loss,

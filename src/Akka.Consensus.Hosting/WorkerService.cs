@@ -13,14 +13,15 @@ namespace Akka.Consensus.Hosting;
 /// <param name="prepare">Returns the loop. Throws if it can never run.</param>
 /// <param name="log">The worker's log.</param>
 /// <param name="shutdownTimeout">The host's shutdown timeout.</param>
+/// <param name="cancellation">Shared by the workers of the host.</param>
 internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
-    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log, TimeSpan shutdownTimeout)
+    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log, TimeSpan shutdownTimeout, WorkerCancellation cancellation)
     : IHostedLifecycleService, IDisposable
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _stop = cancellation.Add();
 
     // The host and Akka both wait for the worker. When one gives up, so does the other.
     private readonly TaskCompletionSource _late = new();
@@ -47,6 +48,7 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         Task ended = Task.WhenAny(Task.WhenAll(_stop.CancelAsync(), _running), _late.Task);
+        cancellation.CancelAll();
         await ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_running.IsCompleted && _late.TrySetResult())
             WorkerLog.Late(log, name);

@@ -63,6 +63,27 @@ public sealed class WorkerShutdownSpec
         _worker.MayEnd.SetResult();
     }
 
+    [Fact]
+    public async Task A_slow_worker_should_not_delay_the_cancellation_of_another()
+    {
+        Worker[] workers = [_worker, new()];
+        var resolved = -1;
+        using var host = TestHost.Create(akka => akka.WithConsensusForDevelopment(), services => services
+            .AddScoped(_ => workers[Interlocked.Increment(ref resolved)]).AddLeaderWorker<Worker>("a").AddLeaderWorker<Worker>("b")
+            .Configure<HostOptions>(o => o.ShutdownTimeout = Timeout.InfiniteTimeSpan));
+        await host.StartAsync();
+        var terms = await Task.WhenAll(workers.Select(worker => worker.Term.Task)).WaitAsync(Patience);
+
+        var stopping = host.StopAsync();
+        await Task.WhenAll(workers.Select(worker => worker.Cancelled.Task)).WaitAsync(Patience);
+
+        Assert.All(terms, term => Assert.Equal(LockState.Held, term.State));
+        foreach (var worker in workers)
+            worker.MayEnd.SetResult();
+        await stopping.WaitAsync(Patience);
+        Assert.All(terms, term => Assert.Equal(LockState.Released, term.State));
+    }
+
     private static Task StopAsync(IHost host, string how)
     {
         var cluster = Cluster.Cluster.Get(host.System());
