@@ -25,6 +25,7 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
 
     // The host and Akka both wait for the worker. When one gives up, so does the other.
     private readonly TaskCompletionSource _late = new();
+    private readonly AsyncLocal<bool> _isInWorker = new();
     private Task _running = Task.CompletedTask;
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -39,7 +40,7 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
         if (locks is ReplicatedLocks { System: { } system } ofSystem)
         {
             ofSystem.Shutdown.KeepOpenUntil(() => _running);
-            WorkerShutdown.Register(system, StoppingAsync, shutdownTimeout);
+            WorkerShutdown.Register(system, StoppingAsync, shutdownTimeout, _isInWorker);
         }
 
         return Task.CompletedTask;
@@ -63,6 +64,7 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
 
     private async Task RunAsync(Func<CancellationToken, Task> loop, ClientRuntime runtime, CancellationToken stop)
     {
+        _isInWorker.Value = true;
         var delay = new RetryDelay(FirstDelay, LongestDelay, runtime.Random);
         while (!stop.IsCancellationRequested)
         {

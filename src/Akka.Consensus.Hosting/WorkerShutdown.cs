@@ -8,7 +8,8 @@ internal static class WorkerShutdown
     /// <param name="system">The ActorSystem whose session holds the worker's lock.</param>
     /// <param name="stop">Cancels the worker, and waits until it has ended or the token is cancelled. Never throws.</param>
     /// <param name="timeout">The host's shutdown timeout.</param>
-    public static void Register(ActorSystem system, Func<CancellationToken, Task> stop, TimeSpan timeout)
+    /// <param name="isInWorker">True in the worker's own flow of control.</param>
+    public static void Register(ActorSystem system, Func<CancellationToken, Task> stop, TimeSpan timeout, AsyncLocal<bool> isInWorker)
     {
         var shutdown = CoordinatedShutdown.Get(system);
         var stopping = new Lazy<Task>(async () =>
@@ -25,10 +26,14 @@ internal static class WorkerShutdown
         // A phase's timeout begins when its callbacks have returned. So blocking gives the worker the host's timeout, while its session is
         // still renewed, and leaves the phases as the application has configured them. The first phase must not block, because it runs on
         // the thread that began the shutdown, which may be the cluster daemon's.
-        shutdown.AddTask(CoordinatedShutdown.PhaseServiceRequestsDone, "consensus-await-worker", () =>
+        shutdown.AddTask(CoordinatedShutdown.PhaseServiceRequestsDone, "consensus-await-worker", async () =>
         {
-            stopping.Value.GetAwaiter().GetResult();
-            return Task.FromResult(Done.Instance);
+            // A worker that has begun the shutdown may await it. And the phases continue on an actor that has begun it in ReceiveAsync.
+            var mayBlock = !isInWorker.Value && TaskScheduler.Current == TaskScheduler.Default;
+            if (mayBlock)
+                stopping.Value.GetAwaiter().GetResult();
+            await stopping.Value.ConfigureAwait(false);
+            return Done.Instance;
         });
 
         // Those phases may be over already.

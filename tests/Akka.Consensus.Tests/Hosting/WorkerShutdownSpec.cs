@@ -70,7 +70,7 @@ public sealed class WorkerShutdownSpec
         var resolved = -1;
         using var host = TestHost.Create(akka => akka.WithConsensusForDevelopment(), services => services
             .AddScoped(_ => workers[Interlocked.Increment(ref resolved)]).AddLeaderWorker<Worker>("a").AddLeaderWorker<Worker>("b")
-            .Configure<HostOptions>(o => o.ShutdownTimeout = Timeout.InfiniteTimeSpan));
+            .Configure<HostOptions>(o => o.ShutdownTimeout = 2 * Patience));
         await host.StartAsync();
         var terms = await Task.WhenAll(workers.Select(worker => worker.Term.Task)).WaitAsync(Patience);
 
@@ -82,6 +82,18 @@ public sealed class WorkerShutdownSpec
             worker.MayEnd.SetResult();
         await stopping.WaitAsync(Patience);
         Assert.All(terms, term => Assert.Equal(LockState.Released, term.State));
+    }
+
+    [Fact]
+    public async Task A_worker_should_be_able_to_await_a_shutdown_that_it_has_begun()
+    {
+        using var host = TestHost.Create(akka => akka.WithConsensusForDevelopment().AddHocon(ShortPhases, HoconAddMode.Prepend),
+            services => services.AddLeaderWorker<Quitter>("lead").Configure<HostOptions>(o => o.ShutdownTimeout = 2 * Patience));
+
+        await host.StartAsync();
+
+        await host.System().WhenTerminated.WaitAsync(Patience);
+        Assert.IsType<CoordinatedShutdown.ActorSystemTerminateReason>(CoordinatedShutdown.Get(host.System()).ShutdownReason);
     }
 
     private static Task StopAsync(IHost host, string how)
@@ -104,6 +116,11 @@ public sealed class WorkerShutdownSpec
         await host.StartAsync();
         await UntilAsync(() => Cluster.Cluster.Get(host.System()).SelfMember.Status == Cluster.MemberStatus.Up);
         return host;
+    }
+
+    private sealed class Quitter(ActorSystem system) : ILeaderWorker
+    {
+        public Task RunAsync(Leadership leadership, CancellationToken cancellationToken) => system.Terminate();
     }
 
     private sealed class Worker : ILeaderWorker
