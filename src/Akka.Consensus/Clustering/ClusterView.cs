@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Names;
 
 namespace Akka.Consensus.Clustering;
@@ -22,9 +23,9 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
     /// <summary>The present members, for a caller that does not follow the events. Thread-safe.</summary>
     public static async Task<IReadOnlyCollection<Member>> ReadMembersAsync(Cluster.Cluster cluster)
     {
-        var state = new TaskCompletionSource<ClusterEvent.CurrentClusterState>(TaskCreationOptions.RunContinuationsAsynchronously);
-        cluster.SendCurrentClusterState(cluster.System.Provider.CreateFutureRef(state));
-        return (await state.Task.ConfigureAwait(false)).Members;
+        var state = await cluster.System.ReceiveOneAsync<ClusterEvent.CurrentClusterState>(cluster.SendCurrentClusterState)
+            .ConfigureAwait(false);
+        return state.Members;
     }
 
     public string IdOf(UniqueAddress member) => ClusterName.OfMember(_name, member);

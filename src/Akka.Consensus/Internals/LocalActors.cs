@@ -55,5 +55,19 @@ internal static class LocalActors
         }
     }
 
+    /// <summary>Waits for the response to a call that takes its receiver as an argument.</summary>
+    public static async Task<T> ReceiveOneAsync<T>(this ExtendedActorSystem system, Action<IActorRef> request)
+    {
+        var response = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var receiver = system.Provider.CreateFutureRef(response);
+
+        // With serialize-messages, Akka looks the receiver up by its path.
+        system.Provider.RegisterTempActor(receiver, receiver.Path);
+        request(receiver);
+        var result = await response.Task.ConfigureAwait(false);
+        system.Provider.UnregisterTempActor(receiver.Path);
+        return result;
+    }
+
     private static ICell? CellOf(IActorRef? actor) => (actor as ActorRefWithCell)?.Underlying;
 }

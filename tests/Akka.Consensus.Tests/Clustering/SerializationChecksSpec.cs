@@ -21,10 +21,15 @@ public sealed class SerializationChecksSpec : ClusteredHosts
 
     private readonly ConcurrentQueue<Exception> _failures = [];
 
-    [Fact]
-    public async Task Every_feature_should_work_while_Akka_serializes_messages_and_creators()
+    // With serialize-creators, Akka.Remote blocks when it opens a connection, so only a single node can use it.
+    [Theory]
+    [InlineData("serialize-messages", "a b c")]
+    [InlineData("serialize-creators", "a")]
+    public async Task Every_feature_should_work_with(string setting, string voters)
     {
-        IHost[] hosts = [await StartHostAsync("a"), await StartHostAsync("b"), await StartHostAsync("c")];
+        IHost[] hosts = [];
+        foreach (var id in voters.Split(' '))
+            hosts = [.. hosts, await StartHostAsync(setting, id, voters.Split(' '))];
 
         var use = UseAsync(hosts);
         await UntilAsync(() => use.IsCompleted || !_failures.IsEmpty);
@@ -40,8 +45,8 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         await Find<Runner>(hosts[0]).Ask<IActorRef>("singleton", Patience);
         Assert.Equal("red", await ConsensusRegister.Get(system).DecideAsync("colour", "red"));
 
-        var granted = await locks.Broker.Ask<LockBroker.Granted>(new LockBroker.Acquire("a"), Patience);
-        await system.ActorOf(FencedReceiver.Props(Props.Create<Runner>())).Ask<IActorRef>(new Fenced(granted.Token, "text"), Patience);
+        await using var held = await locks.Get("a").AcquireAsync(Patience);
+        await system.ActorOf(FencedReceiver.Props(Props.Create<Runner>())).Ask<IActorRef>(new Fenced(held.Token, "text"), Patience);
 
         var transaction = AtomicCommit.Get(system).Begin();
         transaction.Enlist(system.ActorOf(LocksParticipant.Props("locks")), new HoldLocks([new LockDemand("b")]));
@@ -54,18 +59,42 @@ public sealed class SerializationChecksSpec : ClusteredHosts
     }
 
     // Most strategies of maps need fixed ids.
-    private Task<IHost> StartHostAsync(string id) => StartAsync(
+    private Task<IHost> StartHostAsync(string setting, string id, string[] voters) => StartAsync(
         akka => akka.WithSingleton<Runner>("runner", Props.Create<Runner>()).WithActors((system, registry) =>
         {
             system.EventStream.Subscribe<Error>(system.ActorOf(Props.Create<FailureRecorder>(_failures).WithDeploy(Deploy.Local)));
             ReplicatedMaps.Get(system);
         }),
         $$"""
-        akka.actor { serialize-messages = on, serialize-creators = on }
+        akka.actor.{{setting}} = on
+        akka.actor.serializers.references = "{{typeof(References).AssemblyQualifiedName}}"
+        akka.actor.serialization-bindings {
+          "Akka.Cluster.Cluster, Akka.Cluster" = references
+          "Akka.Persistence.Sql.Journal.Types.WriteFinished, Akka.Persistence.Sql" = references
+        }
         {{Seed(FirstAddress)}}
         akka.consensus.client.request-timeout = 1m
         {{string.Join('\n', Maps.Select(name => $"akka.consensus.maps.{name}.strategy = {name}"))}}
-        """, options: new() { NodeId = id, Members = ["a", "b", "c"], DataDirectory = NodeNamed(id).DataDirectory });
+        """, options: new() { NodeId = id, Members = voters, DataDirectory = NodeNamed(id).DataDirectory });
+
+    /// <summary>Lets those of Akka's own types pass that fail its checks.</summary>
+    private sealed class References(ExtendedActorSystem system) : Akka.Serialization.Serializer(system)
+    {
+        private readonly ConcurrentDictionary<Guid, object> _objects = [];
+
+        public override int Identifier => 4711;
+
+        public override bool IncludeManifest => false;
+
+        public override byte[] ToBinary(object obj)
+        {
+            var key = Guid.NewGuid();
+            _objects[key] = obj;
+            return key.ToByteArray();
+        }
+
+        public override object FromBinary(byte[] bytes, Type type) => _objects[new Guid(bytes)];
+    }
 
     private sealed class FailureRecorder : ReceiveActor
     {
