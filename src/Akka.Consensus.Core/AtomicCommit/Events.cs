@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 
 namespace Akka.Consensus.Core.AtomicCommit;
@@ -42,6 +43,9 @@ internal sealed record CoordinatorCheckpoint(long Round, IReadOnlyList<Transacti
     public IReadOnlyList<AbortDecided> Aborting { get; init; } = [];
 }
 
+// With Akka's serialize-messages, a journal's acknowledgement is copied as JSON, with the event in it. Nobody reads that copy, so an empty
+// data contract keeps the content of a participant's events out of it.
+
 /// <summary>A participant is able to commit and to abort: it votes yes.</summary>
 /// <param name="Transaction">The transaction.</param>
 /// <param name="Operation">The participant's operation.</param>
@@ -50,6 +54,7 @@ internal sealed record CoordinatorCheckpoint(long Round, IReadOnlyList<Transacti
 /// </param>
 /// <param name="Request">The request, if the transaction is an attempt.</param>
 /// <param name="Result">The value that the attempt returns; null for none.</param>
+[DataContract]
 internal sealed record Prepared(Transaction Transaction, Operation Operation, bool IsReadOnly = false, RequestTag? Request = null,
     Operation? Result = null) : IEvent
 {
@@ -58,27 +63,33 @@ internal sealed record Prepared(Transaction Transaction, Operation Operation, bo
 }
 
 /// <summary>In three-phase commit: a participant knows that all have voted yes.</summary>
+[DataContract]
 internal sealed record PreCommitted(TransactionId Id) : IEvent;
 
 /// <summary>
 /// A participant voted read-only and left the transaction. Stored before the vote is sent. Otherwise, after a crash, it would tell another
 /// participant in doubt that it had not voted.
 /// </summary>
+[DataContract]
 internal sealed record LeftReadOnly(TransactionId Id, long Nonce, SerialNumber Serial) : IEvent, IPastTransaction<TransactionId>
 {
     TransactionId IPastTransaction<TransactionId>.Key => Id;
 }
 
 /// <summary>A participant has refused the transaction and will never vote yes.</summary>
+[DataContract]
 internal sealed record Refused(TransactionId Id, long Nonce, SerialNumber Serial, string Reason, Receipt? Receipt = null) : IEvent;
 
 /// <summary>A participant that voted yes has learned the decision. An attempt has the time for its receipt.</summary>
+[DataContract]
 internal sealed record BranchDecided(TransactionId Id, Decision Decision, TimeSpan At = default) : IEvent;
 
 /// <summary>A participant has carried out the decision.</summary>
+[DataContract]
 internal sealed record BranchFinished(TransactionId Id) : IEvent;
 
 /// <summary>A participant no longer needs to remember a decision.</summary>
+[DataContract]
 internal sealed record BranchForgotten(TransactionId Id) : IEvent;
 
 /// <summary>
@@ -86,9 +97,11 @@ internal sealed record BranchForgotten(TransactionId Id) : IEvent;
 /// in progress, for example a vote while the database hangs. Each position in the journal can be written only once. So either that write
 /// succeeds, this incarnation fails, and the next one reads the write; or the write fails and has no effect.
 /// </summary>
+[DataContract]
 internal sealed record ParticipantStarted : IEvent;
 
 /// <summary>A participant changed its own state outside of any transaction.</summary>
+[DataContract]
 internal sealed record Changed(Operation Operation) : IEvent;
 
 /// <summary>A participant's stored state of one transaction.</summary>

@@ -6,6 +6,8 @@ namespace Akka.Consensus.Serialization;
 /// A row of a role's journal as stored on disk. Only <see cref="RowChain"/> parses it, because only there is it known which row of which
 /// journal is unreadable.
 /// </summary>
+[System.Runtime.Serialization.DataContract] // serialize-messages copies a journal's acknowledgement as JSON, and nobody reads its row
+[method: Newtonsoft.Json.JsonConstructor]
 internal sealed class StoredRow(Func<byte[]> serialize)
 {
     public StoredRow(byte[] bytes)
