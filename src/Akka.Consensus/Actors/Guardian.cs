@@ -57,7 +57,11 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         var peers = _consensus.Peers;
         var monitored = () => peers.Routes.IsSilent ? null : peers.Discovery.Candidates.Concat(peers.Members);
         if (_consensus.Settings.MonitorsConnections && Workaround.Connections.IsOn(Context.System))
-            Context.ActorOf(Props.Create<ConnectionMonitor>(monitored, DowningCheck.HasOurProvider(Context.System)).WithDeploy(Deploy.Local));
+        {
+            var monitor = Props.Create<ConnectionMonitor>(monitored, DowningCheck.HasOurProvider(Context.System));
+            Context.ActorOf(monitor.WithDeploy(Deploy.Local));
+        }
+
         if (!_group.IsNobody() && !peers.Identity.IsDrill)
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }

@@ -92,7 +92,8 @@ public sealed partial class PostgresParticipant : ParticipantActor
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
         ArgumentNullException.ThrowIfNull(database);
         ArgumentNullException.ThrowIfNull(execute);
-        return Supervised(Akka.Actor.Props.Create(() => new PostgresParticipant(persistenceId, database, execute)).WithDeploy(Deploy.Local));
+        return Supervised(Akka.Actor.Props.Create(() => new PostgresParticipant(persistenceId, database, execute))
+            .WithDeploy(Deploy.Local));
     }
 
     /// <summary>
