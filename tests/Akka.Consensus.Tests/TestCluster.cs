@@ -250,7 +250,7 @@ public sealed class TestCluster : IAsyncLifetime
         }
         finally
         {
-            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(LocalGroup.AbortAsync));
+            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(LocalGroup.AbortAndCloseAsync));
             _group.Delete();
         }
     }
