@@ -116,6 +116,7 @@ public sealed class ConsensusSettings
             MaxAnswerDelay = new[] { new CommitSettings().MaxAnswerDelay, RequestTimeout / 2 }.Min(),
             OperatorSecret = Limits.OperatorSecret,
         };
+        RefusesDroppedData = config.GetSwitch("transactions.refuse-dropped-data", Section);
         TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");
         Check();
@@ -212,6 +213,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The times and limits of transactions.</summary>
     internal CommitSettings Commit { get; }
+
+    /// <summary>Whether transactions refuse operations that lose data between the caller and a participant.</summary>
+    internal bool RefusesDroppedData { get; }
 
     /// <summary>The age at which an unfinished transaction is reported as a problem.</summary>
     internal TimeSpan TransactionStuckAfter { get; }

@@ -61,6 +61,42 @@ internal sealed record CommitSettings
     /// <summary>Permits an operator to end transactions.</summary>
     public AcceptedSecret OperatorSecret { get; init; }
 
+    /// <summary>The shortest time between two writes that only fence a participant's former instance.</summary>
+    public TimeSpan FenceInterval => RetryInterval / 4;
+
+    /// <summary>After preparing for this long, an operation is presumed to wait for a lock inside its resource.</summary>
+    public TimeSpan StallTime => RetryInterval / 4;
+
+    /// <summary>The time between the ticks of a participant that may have to repeat a message.</summary>
+    public TimeSpan BusyTickInterval => RetryInterval / 2;
+
+    /// <summary>How long to wait for a response, including one repeat, before doing without it.</summary>
+    public TimeSpan ResponseTimeout => 2 * RetryInterval;
+
+    /// <summary>The time between repeats of a prepare to a participant that has queued it.</summary>
+    public TimeSpan QueuedRetryInterval => 3 * RetryInterval;
+
+    /// <summary>How long a participant in doubt expects the decision without asking for it.</summary>
+    public TimeSpan DecisionWait => 4 * RetryInterval;
+
+    /// <summary>How long a coordinator holds a <see cref="Forget"/> back for the participant's next prepare.</summary>
+    public TimeSpan ForgetDelay => 4 * RetryInterval;
+
+    /// <summary>How long a participant expects a <see cref="Forget"/> without acknowledging again.</summary>
+    public TimeSpan ForgetWait => 2 * ForgetDelay;
+
+    /// <summary>The time that a caller's question gets even after the call's deadline.</summary>
+    public TimeSpan MinQuestionTime => 4 * RetryInterval;
+
+    /// <summary>After this long, a lookup begins again, because the responses so far may be outdated.</summary>
+    public TimeSpan MaxLookupTime => 64 * RetryInterval;
+
+    /// <summary>After this long, an attempt stops counting against <see cref="MaxAttempts"/>.</summary>
+    public TimeSpan SlotLifetime => 20 * RetryInterval;
+
+    /// <summary>How long an attempt tolerates an unresponsive participant. It grows, so that a slow disk does not end every one.</summary>
+    public TimeSpan MaxSilenceAfter(int timeouts) => ExponentialBackoff.After(timeouts, 8 * RetryInterval, 256 * RetryInterval);
+
     /// <summary>The pause before a message is repeated whose receiver may be down for days.</summary>
     public TimeSpan BackoffAfter(int repeats) => ExponentialBackoff.After(repeats, RetryInterval, 32 * RetryInterval);
 }

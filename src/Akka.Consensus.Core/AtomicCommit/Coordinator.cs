@@ -133,7 +133,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         if (Decision is null)
         {
             // Frequent repeats would overload a participant with a long queue.
-            if (_respondedAt.Count == 0 || now >= Deadline || now - _sentAt >= 3 * settings.RetryInterval)
+            if (_respondedAt.Count == 0 || now >= Deadline || now - _sentAt >= settings.QueuedRetryInterval)
                 SendNow(now, effects);
             return;
         }
@@ -179,7 +179,8 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>Keeps what a vote tells the client.</summary>
     protected void AddDetail(VoteDetail detail)
     {
-        if (detail.Participant < _details.Length)
+        // An acceptor of 0.6 passes the same vote on without its barrier.
+        if (detail.Participant < _details.Length && _details[detail.Participant] is not { Barrier: not 0 })
             _details[detail.Participant] = detail;
     }
 

@@ -139,8 +139,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
                 OnTakeSerial(take, effects);
                 break;
             case GetReceipt { IsSound: true } get:
-                var query = new ReceiptQuery(get.Client, get.Number, get.Key, get.IsFenced);
-                effects.Send(new RoleAddress(Role.Participant, get.Participant), query);
+                effects.Send(new RoleAddress(Role.Participant, get.Participant), get.ToQuery());
                 break;
             case ReceiptReport report:
                 effects.Send(RoleAddress.Client(report.Client), report);
@@ -268,7 +267,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         var resolver = transaction.Protocol == CommitProtocol.PaxosCommit ? NewCoordinator(transaction) : NewResolver(transaction);
         _active.Add(transaction.Id, resolver);
         Await(now, request, resolver, effects);
-        resolver.Begin(now, [], transaction.Coordinator == self ? TimeSpan.Zero : 2 * settings.RetryInterval, effects);
+        resolver.Begin(now, [], transaction.Coordinator == self ? TimeSpan.Zero : settings.ResponseTimeout, effects);
     }
 
     /// <summary>

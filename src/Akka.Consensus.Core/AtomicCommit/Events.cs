@@ -96,9 +96,17 @@ internal sealed record BranchForgotten(TransactionId Id) : IEvent;
 /// A participant has restarted. Stored before it acts on the state in its journal, because a write of its previous incarnation may still be
 /// in progress, for example a vote while the database hangs. Each position in the journal can be written only once. So either that write
 /// succeeds, this incarnation fails, and the next one reads the write; or the write fails and has no effect.
+/// It is also the row of <see cref="ParticipantRole.Fence"/>.
 /// </summary>
 [DataContract]
-internal sealed record ParticipantStarted : IEvent;
+internal sealed record ParticipantStarted : IEvent
+{
+    /// <summary>The barriers that this row raises.</summary>
+    public IReadOnlyList<RequestBarrier> Barriers { get; init; } = [];
+
+    /// <summary>By how much the wall clock was set forward since the earlier receipts and barriers.</summary>
+    public TimeSpan ClockStep { get; init; }
+}
 
 /// <summary>A participant changed its own state outside of any transaction.</summary>
 [DataContract]
@@ -128,4 +136,7 @@ internal sealed record ParticipantCheckpoint(IReadOnlyList<BranchSnapshot> Branc
 {
     /// <summary>The outcomes of recent requests.</summary>
     public IReadOnlyList<Receipt> Receipts { get; init; } = [];
+
+    /// <summary>The barriers of recently aborted requests.</summary>
+    public IReadOnlyList<RequestBarrier> Barriers { get; init; } = [];
 }

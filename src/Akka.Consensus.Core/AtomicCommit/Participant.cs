@@ -157,7 +157,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Handles the passage of time: resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        if (now - AskedAt < (IsPatient ? (IsInDoubt ? 4 : 8) * settings.RetryInterval : settings.BackoffAfter(_repeats)))
+        if (now - AskedAt < (IsPatient ? (IsInDoubt ? settings.DecisionWait : settings.ForgetWait) : settings.BackoffAfter(_repeats)))
             return;
         AskedAt = now;
         if (IsInDoubt)

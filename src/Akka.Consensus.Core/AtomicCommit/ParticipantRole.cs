@@ -7,17 +7,18 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// One participant with all its transactions. Remembers its votes and the decisions, and tells the application what to do. Handles each
 /// transaction once, even if messages are repeated.
 /// </summary>
-internal partial class ParticipantRole : IRole
+internal class ParticipantRole : IRole
 {
     private const string NeverVoted = "it was aborted before this participant had voted";
 
     private readonly string _name;
     private readonly CommitSettings _settings;
     private readonly bool _isOneJournal;
-    private readonly SortedDictionary<TransactionId, Participant> _branches = [];
-    private readonly ForgottenSerials _forgotten = new();
-    private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
-    private readonly RecentOutcomes<TransactionId, LeftReadOnly> _left;
+    private readonly BranchTable _table;
+    private readonly RequestHistory _history;
+    private readonly AttemptScheduler _scheduler;
+    private readonly UnstoredForgets _forgets;
+    private long _latestTimestamp;
 
     /// <summary>Creates a participant with an empty state.</summary>
     /// <param name="name">The participant's name, which is also its address.</param>
@@ -28,19 +29,39 @@ internal partial class ParticipantRole : IRole
     public ParticipantRole(string name, CommitSettings settings, bool isOneJournal)
     {
         (_name, _settings, _isOneJournal) = (name, settings, isOneJournal);
-        _ended = new RecentOutcomes<TransactionId, TransactionResult>(settings.MaxOutcomes, _forgotten);
-        _left = new RecentOutcomes<TransactionId, LeftReadOnly>(settings.MaxOutcomes, _forgotten);
+        _table = new BranchTable(settings.MaxOutcomes);
+        _history = new RequestHistory(this, settings);
+        _scheduler = new AttemptScheduler(this, _history, settings, isOneJournal);
+        _forgets = new UnstoredForgets(settings);
         Receipts = new Receipts(settings);
     }
 
+    /// <summary>The keys that the application holds for its votes.</summary>
+    public HeldKeys Keys { get; } = new();
+
+    /// <summary>The attempts that have not voted.</summary>
+    public WaitQueue Queue { get; init; } = new();
+
+    /// <summary>The attempts that have reached the application.</summary>
+    public ActiveAttempts Attempts { get; init; } = new();
+
+    /// <summary>The outcomes of recent requests.</summary>
+    public Receipts Receipts { get; init; }
+
+    /// <summary>The wall clock at this process's time zero. Receipts outlive the process, and with it its monotonic clock.</summary>
+    public TimeSpan WallClockOffset { get => _history.WallClockOffset; init => _history.WallClockOffset = value; }
+
+    /// <summary>Whether the journal is not durable, or was replaced. Then a missing vote does not prove that there was none.</summary>
+    public bool MayHaveLostVotes { get; set; }
+
     /// <summary>The number of remembered transactions that have ended or that the participant has left.</summary>
-    public int OutcomeCount => _ended.Count + _left.Count;
+    public int OutcomeCount => _table.OutcomeCount;
 
     /// <summary>The transactions that are active, or remembered because somebody may still ask.</summary>
-    public IReadOnlyCollection<Participant> Branches => _branches.Values;
+    public IReadOnlyCollection<Participant> Branches => _table.Open;
 
     /// <summary>An active or remembered transaction; null if there is none.</summary>
-    public Participant? Find(TransactionId id) => _branches.GetValueOrDefault(id);
+    public Participant? Find(TransactionId id) => _table.Find(id);
 
     /// <summary>A second name, which stays the same when the participant moves; null if it has a fixed address.</summary>
     public string? StableName { get; init; }
@@ -49,28 +70,86 @@ internal partial class ParticipantRole : IRole
     public string NameIn(Transaction transaction) => StableName is { } stable && transaction.Participants.Contains(stable) ? stable : _name;
 
     /// <inheritdoc/>
-    public Pace Pace => _branches.Count == 0 ? Pace.Idle : Pace.Busy;
+    public Pace Pace => Branches.Count == 0 ? Pace.Idle : Pace.Busy;
 
     /// <summary>How soon the next tick is needed. Ticks of many entities are costly, and an undisturbed attempt needs none.</summary>
-    public TimeSpan TickInterval =>
-        _branches.Count <= LongQueue && _branches.Values.All(b => b.IsPatient) ? 4 * _settings.RetryInterval : _settings.RetryInterval / 2;
+    public TimeSpan TickInterval => Branches.Count <= AttemptScheduler.LongQueue && Branches.All(b => b.IsPatient)
+        ? _settings.DecisionWait
+        : _settings.BusyTickInterval;
+
+    /// <summary>Whether the participant has no record of a transaction, and cannot have dropped one for its age.</summary>
+    public bool IsNew(Transaction transaction) => _table.BranchOf(transaction) is null && !MayHaveForgotten(transaction)
+        && _table.OutcomeOf(transaction) is null && !_table.HasLeft(transaction);
+
+    /// <inheritdoc/>
+    public void Recover(IEvent stored)
+    {
+        switch (stored)
+        {
+            case Prepared prepared:
+                foreach (var id in prepared.Forgotten)
+                    _table.Remove(id);
+                var yes = Add(prepared.Transaction, prepared.Operation);
+                (yes.State, yes.IsReadOnly) = (BranchState.Prepared, prepared.IsReadOnly);
+                RestoreRequest(yes, prepared.Request, prepared.Result);
+                break;
+            case PreCommitted preCommitted when Find(preCommitted.Id) is { } branch:
+                branch.State = BranchState.PreCommitted;
+                break;
+            case LeftReadOnly left:
+                _table.Add(left);
+                break;
+            case Refused refused:
+                Apply(refused);
+                break;
+            case BranchDecided decided when Find(decided.Id) is { } branch:
+                Apply(branch, decided);
+                break;
+            case BranchFinished finished when Find(finished.Id) is { } branch:
+                Apply(branch);
+                break;
+            case BranchForgotten forgotten:
+                _table.Remove(forgotten.Id);
+                break;
+            case ParticipantStarted fence:
+                _history.Apply(fence);
+                break;
+            case ParticipantCheckpoint kept:
+                Recover(kept);
+                break;
+        }
+    }
+
+    /// <summary>The state that must survive a crash.</summary>
+    public virtual ParticipantCheckpoint CreateCheckpoint() => _history.AddTo(_table.CreateCheckpoint());
+
+    /// <inheritdoc/>
+    public void Start(TimeSpan now, Effects effects)
+    {
+        foreach (var branch in Branches)
+        {
+            (branch.Since, branch.HeardAt, branch.HasRecovered) = (now, now, branch.IsInDoubt);
+            if (branch.State == BranchState.Finishing)
+                effects.Tell(new FinishBranch(branch.Transaction, branch.Operation, branch.Decision!.Value, branch.IsReadOnly));
+        }
+    }
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
-        foreach (var branch in _branches.Values.ToList())
+        foreach (var branch in Branches.ToList())
         {
             branch.Tick(now, effects);
             CompleteIfDone(now, branch, effects);
         }
 
-        TickQueue(now, effects);
+        _scheduler.Tick(now, effects);
     }
 
     /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
-        if (IsForged(message))
+        if (_table.IsForged(message))
             return;
         switch (message)
         {
@@ -84,10 +163,10 @@ internal partial class ParticipantRole : IRole
                 OnDecide(now, from, decide, effects);
                 break;
             case NeedDecision { Transaction.IsSound: true } need:
-                OnNeedDecision(from, need, effects);
+                OnNeedDecision(now, from, need, effects);
                 break;
             case Unknown unknown:
-                if (BranchOf(unknown.Transaction) is { } doubtful)
+                if (_table.BranchOf(unknown.Transaction) is { } doubtful)
                 {
                     doubtful.LearnUnknown(from);
                     CompleteIfDone(now, doubtful, effects);
@@ -101,36 +180,110 @@ internal partial class ParticipantRole : IRole
                 branch.HeardAt = now;
                 break;
             case Wound wound:
-                OnWound(now, BranchOf(wound.Transaction), effects);
+                _scheduler.OnWound(now, _table.BranchOf(wound.Transaction), effects);
                 break;
             case WoundsDue:
-                SendWounds(now, effects);
+                _scheduler.SendWounds(now, effects);
                 break;
             case ForgettingDue:
-                StoreForgotten(effects);
+                foreach (var id in _forgets.TakeDue())
+                    Store(new BranchForgotten(id), effects);
                 break;
             case ReceiptQuery query:
-                OnReceiptQuery(now, from, query, effects);
+                _history.OnQuery(now, from, query, effects);
                 break;
             case QueriesDue:
-                AnswerQueries(now, effects);
+                _history.AnswerQueries(now, effects);
                 break;
             default:
                 RouteToBranches(now, from, message, effects);
                 break;
         }
 
-        Admit(now, effects);
+        _scheduler.Admit(now, effects);
     }
 
-    /// <summary>The application has carried out a decision.</summary>
+    /// <summary>Follows a correction of the wall clock. Receipts keep their age, so that none expires early.</summary>
+    public void ObserveWallClock(TimeSpan offset, Effects effects) => _history.ObserveWallClock(offset, effects);
+
+    /// <inheritdoc cref="AttemptScheduler.TryAcquire"/>
+    public bool TryAcquire(TimeSpan now, TransactionId id, IReadOnlyList<string> keys, bool isWrite, Effects effects) =>
+        _scheduler.TryAcquire(now, id, keys, isWrite, effects);
+
+    /// <inheritdoc cref="AttemptScheduler.AwaitOthers"/>
+    public void AwaitOthers(TimeSpan now, TransactionId id, string reason, Effects effects) =>
+        _scheduler.AwaitOthers(now, id, reason, effects);
+
+    /// <summary>The application has prepared its operation, or refuses it.</summary>
+    /// <remarks>
+    /// With <c>holdsReads</c>, and in an attempt, a read-only participant stays until the decision, even if the protocol would let it
+    /// leave. Only an attempt returns a <c>result</c>.
+    /// </remarks>
+    public void Answer(TimeSpan now, TransactionId id, Vote vote, string? reason, Effects effects, bool holdsReads = false,
+        Operation? result = null)
+    {
+        if (Find(id) is not { State: BranchState.Voting } branch)
+        {
+            // The transaction was decided in the meantime. That can only be an abort.
+            return;
+        }
+
+        (branch.HeardAt, branch.AskedAt) = (now, now);
+        if (vote == Vote.No)
+            VoteNo(now, branch, AbortCause.Refused, reason, effects);
+        else if (vote == Vote.ReadOnly && !holdsReads && branch is { MayVoteReadOnly: true, Request: null })
+            Leave(branch, effects);
+        else
+            VoteYes(branch, isReadOnly: vote == Vote.ReadOnly, result, effects);
+        _scheduler.Admit(now, effects);
+    }
+
+    /// <summary>The application votes no, for the given cause.</summary>
+    public void Reject(TimeSpan now, TransactionId id, AbortCause cause, string? reason, Effects effects)
+    {
+        if (Find(id) is { State: BranchState.Voting } branch)
+            VoteNo(now, branch, cause, reason, effects);
+        _scheduler.Admit(now, effects);
+    }
+
+    /// <summary>The application has carried out a decision. A repeat that has waited for it starts with the next step.</summary>
     public void Finish(TransactionId id, Effects effects)
     {
+        Attempts.Undone(id);
+        _scheduler.Unblock();
         if (Find(id) is not { State: BranchState.Finishing } branch)
             return;
         Store(new BranchFinished(id), effects);
         Apply(branch);
         Acknowledge(branch, effects);
+    }
+
+    /// <summary>Stores and sends a no. Unlike <see cref="Reject"/>, it starts no waiting attempt.</summary>
+    public void VoteNo(TimeSpan now, Participant branch, AbortCause cause, string? reason, Effects effects, long barrier = 0)
+    {
+        Invariant.Require(branch.State == BranchState.Voting, "a yes vote is binding");
+        reason = reason is null ? null : PlainText.Shorten(reason, Transaction.MaxReasonLength);
+        var isFinal = cause == AbortCause.Refused && branch.Request is { IsRepeatable: true };
+        var receipt = isFinal ? RequestHistory.ReceiptOf(branch, now + WallClockOffset, reason ?? "") : null;
+        Drop(branch);
+        Refuse(branch.Transaction, reason ?? "", effects, receipt);
+        branch.Detail = DetailOf(branch, cause, result: null) with { Barrier = barrier };
+        branch.SendVote(Vote.No, reason, effects);
+    }
+
+    /// <summary>Has the application undo a branch that was dropped before its vote.</summary>
+    public void Undo(TimeSpan now, Participant branch, bool wasPreparing, Effects effects)
+    {
+        if (wasPreparing && !_isOneJournal && branch.Request is not null)
+            Attempts.AwaitUndo(branch, until: now + _settings.Patience);
+        effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, Decision.Abort));
+    }
+
+    /// <summary>Writes a row, which fails if another instance of this participant has written since this one's recovery.</summary>
+    public void Fence(ParticipantStarted row, Effects effects)
+    {
+        Store(row, effects);
+        _history.Apply(row);
     }
 
     /// <summary>Creates the branch for a transaction's protocol.</summary>
@@ -151,15 +304,15 @@ internal partial class ParticipantRole : IRole
     private void OnPrepare(TimeSpan now, RoleAddress from, Prepare prepare, Effects effects)
     {
         var transaction = prepare.Transaction;
-        if (_left.Find(transaction.Id, transaction.Nonce) is not null)
+        if (_table.HasLeft(transaction))
             NewBranch(transaction, prepare.Operation).SendVote(Vote.ReadOnly, reason: null, effects);
-        else if (BranchOf(transaction) is { } known)
+        else if (_table.BranchOf(transaction) is { } known)
             VoteAgain(from, known, effects);
-        else if (_ended.Find(transaction.Id, transaction.Nonce) is { } outcome)
+        else if (_table.OutcomeOf(transaction) is { } outcome)
             AnswerEnded(from, prepare, outcome, effects);
         else if (MayHaveForgotten(transaction))
             effects.SendWhenDurable(from, new Unknown(transaction));
-        else if (IsIdInUse(transaction.Id))
+        else if (_table.IsIdInUse(transaction.Id))
             RefuseDuplicateId(prepare, effects);
         else
             Open(now, prepare, effects);
@@ -190,7 +343,7 @@ internal partial class ParticipantRole : IRole
     private void RefuseDuplicateId(Prepare prepare, Effects effects)
     {
         var transaction = prepare.Transaction;
-        if (IsVoting(transaction.Id))
+        if (_table.IsVoting(transaction.Id))
             return;
         var reason = $"another transaction has the id {transaction.Id}";
         Refuse(transaction, reason, effects);
@@ -201,17 +354,17 @@ internal partial class ParticipantRole : IRole
     /// The number of transactions that count against the limit. Finished ones that wait for other participants' acknowledgements do not
     /// count, because a participant may never return.
     /// </summary>
-    protected virtual int Load => _branches.Values.Count(b => b.State != BranchState.Done);
+    protected virtual int Load => Branches.Count(b => b.State != BranchState.Done);
 
     private void Open(TimeSpan now, Prepare prepare, Effects effects)
     {
         var branch = Add(prepare.Transaction, prepare.Operation);
         (branch.Since, branch.HeardAt, branch.Request, branch.Reserves) = (now, now, prepare.Request, prepare.Reserves);
         _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
-        if (_branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
+        if (Branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
             VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);
         else if (prepare.Request is not null)
-            Enqueue(now, branch, effects);
+            _scheduler.Enqueue(now, branch, effects);
         else
             effects.Tell(new PrepareBranch(prepare.Transaction, prepare.Operation));
     }
@@ -219,18 +372,18 @@ internal partial class ParticipantRole : IRole
     private void OnDecide(TimeSpan now, RoleAddress from, Decide decide, Effects effects)
     {
         var transaction = decide.Transaction;
-        if (from.Role != Role.Coordinator && _left.Find(transaction.Id, transaction.Nonce) is not null)
+        if (from.Role != Role.Coordinator && _table.HasLeft(transaction))
             return;
 
         // While an attempt was waiting here, another instance may have voted for it.
-        var overtaken = decide.Decision == Decision.Commit && BranchOf(transaction) is { Claim.IsRunning: false } queued ? queued : null;
-        if (overtaken is not null)
-            Drop(overtaken);
-        if (BranchOf(transaction) is not { } branch)
+        var isOvertaken = decide.Decision == Decision.Commit && _table.BranchOf(transaction) is { Claim.IsRunning: false };
+        if (isOvertaken)
+            Drop(Find(transaction.Id)!);
+        if (_table.BranchOf(transaction) is not { } branch)
         {
             // This participant was not asked to prepare, voted no or read-only, or has forgotten the transaction.
             branch = NewBranch(transaction, Operation.None);
-            if (overtaken is not null || IsNew(transaction))
+            if (isOvertaken || IsNew(transaction))
                 OnDecisionWithoutVote(decide, effects);
             branch.State = BranchState.Done;
         }
@@ -247,7 +400,7 @@ internal partial class ParticipantRole : IRole
 
     private void RouteToBranches(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
-        foreach (var branch in _branches.Values.ToList())
+        foreach (var branch in Branches.ToList())
         {
             branch.Receive(now, from, message, effects);
             CompleteIfDone(now, branch, effects);
@@ -262,9 +415,8 @@ internal partial class ParticipantRole : IRole
         if (branch.State == BranchState.Voting)
         {
             Invariant.Require(decision == Decision.Abort, "AC2: commit only if all voted yes");
-            Drop(branch);
             Refuse(branch.Transaction, NeverVoted, effects);
-            effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision));
+            Abandon(now, branch, effects);
             Acknowledge(branch, effects);
             return;
         }
@@ -282,10 +434,10 @@ internal partial class ParticipantRole : IRole
     /// Another participant, or a coordinator, is in doubt. If this participant has not voted, it refuses for good, which aborts the
     /// transaction. If it may have forgotten the transaction, it says that it does not know.
     /// </summary>
-    private void OnNeedDecision(RoleAddress from, NeedDecision need, Effects effects)
+    private void OnNeedDecision(TimeSpan now, RoleAddress from, NeedDecision need, Effects effects)
     {
         var transaction = need.Transaction;
-        var branch = BranchOf(transaction);
+        var branch = _table.BranchOf(transaction);
         if (branch is { State: not BranchState.Voting })
         {
             if (branch.Decision is { } known)
@@ -293,15 +445,15 @@ internal partial class ParticipantRole : IRole
             else
                 branch.Answer(from, effects);
         }
-        else if (_ended.Find(transaction.Id, transaction.Nonce) is { } ended)
+        else if (_table.OutcomeOf(transaction) is { } ended)
         {
             effects.SendWhenDurable(from, new Decide(transaction, ended.Decision));
         }
-        else if (branch is null && (_left.Find(transaction.Id, transaction.Nonce) is not null || MayHaveForgotten(transaction)))
+        else if (branch is null && (_table.HasLeft(transaction) || MayHaveForgotten(transaction)))
         {
             effects.SendWhenDurable(from, new Unknown(transaction));
         }
-        else if (MayHaveLostVotes || (branch is null && IsVoting(transaction.Id)))
+        else if (MayHaveLostVotes || (branch is null && _table.IsVoting(transaction.Id)))
         {
             // A refusal could contradict a lost vote. Or another transaction has the id, and nothing of it is stored.
             effects.Send(from, new Waiting(transaction.Id));
@@ -310,11 +462,7 @@ internal partial class ParticipantRole : IRole
         {
             Refuse(transaction, "another participant was in doubt before this one had voted", effects);
             if (branch is not null)
-            {
-                Drop(branch);
-                effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, Decision.Abort));
-            }
-
+                Abandon(now, branch, effects);
             effects.SendWhenDurable(from, new Decide(transaction, Decision.Abort));
         }
     }
@@ -326,35 +474,118 @@ internal partial class ParticipantRole : IRole
         if (branch.Request is null)
             Store(new BranchForgotten(id), effects);
         else
-            ForgetWithNextVote(now, id, effects);
-        _branches.Remove(id);
+            _forgets.Add(now, id, effects);
+        _table.Remove(id);
     }
 
     /// <summary>Whether an unknown transaction may have been known here and forgotten.</summary>
-    protected virtual bool MayHaveForgotten(Transaction transaction) => _forgotten.MayInclude(transaction.SerialNumber);
-
-    /// <summary>The branch of this transaction; null if there is none.</summary>
-    private Participant? BranchOf(Transaction transaction) =>
-        Find(transaction.Id) is { } branch && branch.Transaction.Nonce == transaction.Nonce ? branch : null;
+    protected virtual bool MayHaveForgotten(Transaction transaction) => _table.MayHaveForgotten(transaction);
 
     /// <summary>
-    /// Whether a message's transaction differs from the stored one with the same id and nonce. A message itself lists the transaction's
-    /// participants and acceptors, so a forger could add himself or other acceptors.
+    /// A commit proves that this participant has voted. If another instance has cast that vote, an acknowledgement would let the
+    /// coordinator forget a commit that is not yet applied. So a write precedes it, which then fails because the other instance has taken
+    /// its position in the journal. If the write succeeds, the journal has lost the vote.
     /// </summary>
-    private bool IsForged(IMessage message) =>
-        message is ITransactionMessage { Transaction: var transaction } && BranchOf(transaction) is { } branch
-        && !branch.Transaction.Equals(transaction);
+    private void OnDecisionWithoutVote(Decide decide, Effects effects)
+    {
+        if (decide.Decision == Decision.Abort)
+        {
+            Refuse(decide.Transaction, NeverVoted, effects);
+            return;
+        }
 
-    /// <summary>Whether a transaction with this id is known here. A new one with the same id is refused.</summary>
-    private bool IsIdInUse(TransactionId id) => Find(id) is not null || _ended.Find(id) is not null || _left.Find(id) is not null;
+        Fence(new ParticipantStarted(), effects);
+        effects.TellWhenDurable(new VoteLost(decide.Transaction.Id));
+    }
 
-    /// <summary>Whether the participant has not voted. Then nothing is stored that would survive a crash.</summary>
-    private bool IsVoting(TransactionId id) => Find(id) is { State: BranchState.Voting };
+    private void VoteYes(Participant branch, bool isReadOnly, Operation? result, Effects effects)
+    {
+        (branch.State, branch.IsReadOnly) = (BranchState.Prepared, isReadOnly);
+        if (branch.Request is { } request)
+        {
+            Invariant.Require(Receipts.Find(request.Key) is null, "a request has one outcome");
+            branch.Detail = DetailOf(branch, AbortCause.None, result);
+            _scheduler.Unblock();
+        }
+
+        Queue.Remove(branch);
+        var prepared = new Prepared(branch.Transaction, branch.Operation, isReadOnly, branch.Request, branch.Detail?.Result);
+        Store(prepared with { Forgotten = _forgets.Take() }, effects);
+        branch.SendVote(Vote.Yes, reason: null, effects);
+    }
+
+    private void Leave(Participant branch, Effects effects)
+    {
+        Drop(branch);
+        var left = new LeftReadOnly(branch.Transaction.Id, branch.Transaction.Nonce, branch.Transaction.SerialNumber);
+        Store(left, effects);
+        _table.Add(left);
+        branch.SendVote(Vote.ReadOnly, reason: null, effects);
+    }
+
+    private void Refuse(Transaction transaction, string reason, Effects effects, Receipt? receipt = null)
+    {
+        var refused = new Refused(transaction.Id, transaction.Nonce, transaction.SerialNumber, reason, receipt);
+        Store(refused, effects);
+        Apply(refused);
+    }
+
+    private void Apply(Refused refused)
+    {
+        _table.Add(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason));
+        if (refused.Receipt is { } receipt)
+            Receipts.Add(receipt);
+    }
+
+    private void Abandon(TimeSpan now, Participant branch, Effects effects)
+    {
+        var wasPreparing = branch.IsPreparing;
+        Drop(branch);
+        Undo(now, branch, wasPreparing, effects);
+    }
+
+    private void Drop(Participant branch)
+    {
+        _table.Remove(branch.Transaction.Id);
+        Queue.Remove(branch);
+        Attempts.Remove(branch);
+        _scheduler.Unblock();
+    }
+
+    private VoteDetail DetailOf(Participant branch, AbortCause cause, Operation? result) =>
+        new(Math.Max(0, branch.Transaction.Participants.IndexOf(branch.Name)), cause, result, _latestTimestamp);
+
+    private void RestoreRequest(Participant branch, RequestTag? request, Operation? result)
+    {
+        if (request is null)
+            return;
+        (branch.Request, branch.Detail) = (request, DetailOf(branch, AbortCause.None, result));
+
+        // Release 0.6 may have prepared the next attempt before an aborted one was undone.
+        if (branch.IsInDoubt || (branch.Decision == Decision.Abort && Attempts.Of(request.Key) is null))
+            Attempts.Add(branch);
+    }
+
+    /// <summary>Restores a checkpoint, which replaces everything recovered before.</summary>
+    private void Recover(ParticipantCheckpoint kept)
+    {
+        _table.RestoreOutcomes(kept);
+        _history.Restore(kept);
+        Attempts.Clear();
+        foreach (var each in kept.Branches.Where(b => b is not { State: BranchState.Done, Decision: Decision.Abort })) // never acknowledged
+        {
+            var branch = Add(each.Transaction, each.Operation);
+            if (each.Decision is { } decision)
+                branch.Learn(decision);
+            (branch.State, branch.IsReadOnly) = (each.State, each.IsReadOnly);
+            RestoreRequest(branch, each.Request, each.Result);
+        }
+    }
 
     private Participant Add(Transaction transaction, Operation operation)
     {
         var branch = NewBranch(transaction, operation);
-        _branches.Add(transaction.Id, branch);
+        _table.Add(branch);
         return branch;
     }
 
@@ -362,9 +593,13 @@ internal partial class ParticipantRole : IRole
     {
         branch.Learn(decided.Decision);
         branch.State = BranchState.Finishing;
-        Unblock(branch);
+        _scheduler.Unblock();
         if (decided.Decision == Decision.Commit && branch.Request is not null)
-            Receipts.Add(ReceiptOf(branch, decided.At, refusal: null));
+        {
+            Receipts.Add(RequestHistory.ReceiptOf(branch, decided.At, refusal: null));
+            Attempts.Remove(branch);
+        }
+
         if (_isOneJournal)
             Apply(branch);
     }
@@ -375,9 +610,10 @@ internal partial class ParticipantRole : IRole
     private void Apply(Participant branch)
     {
         branch.State = BranchState.Done;
-        _ended.Add(TransactionResult.Of(branch.Transaction, branch.Decision!.Value));
+        Attempts.Remove(branch);
+        _table.Add(TransactionResult.Of(branch.Transaction, branch.Decision!.Value));
         if (branch.Decision == Decision.Abort)
-            _branches.Remove(branch.Transaction.Id);
+            _table.Remove(branch.Transaction.Id);
     }
 
     private static void Acknowledge(Participant branch, Effects effects)

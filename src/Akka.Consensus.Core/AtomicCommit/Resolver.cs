@@ -21,7 +21,7 @@ internal class Resolver : Coordinator
         : base(transaction, settings)
     {
         _self = self;
-        _patience = 2 * settings.RetryInterval;
+        _patience = settings.ResponseTimeout;
         _unheard = new SortedSet<string>(transaction.Participants, StringComparer.Ordinal);
         _isCoordinatorHeard = transaction.Coordinator == self;
     }

@@ -128,11 +128,18 @@ internal sealed record Operation(int Serializer, string Manifest, Value Content)
     /// <summary>The maximum length of the manifest, in characters.</summary>
     public const int MaxManifestLength = 512;
 
-    /// <summary>An upper bound on the serialized size, in bytes.</summary>
+    /// <summary>The maximum size of <see cref="Members"/>, in bytes. A frame has room for that beside the largest transaction.</summary>
+    public const int MaxMemberBytes = 256;
+
+    /// <summary>Hashes of the members that the sender has used, by which a reader notices that it lacks one; null if unknown.</summary>
+    public Value? Members { get; init; }
+
+    /// <summary>An upper bound on the serialized size without <see cref="Members"/>, in bytes.</summary>
     public int Size => WireSize.Of(1, Manifest) + WireSize.Nesting + Content.Length;
 
     /// <summary>Whether the operation is within the limits.</summary>
-    public bool IsSound => PlainText.IsValid(Manifest, MaxManifestLength) && Content.Length <= MaxBytes;
+    public bool IsSound =>
+        PlainText.IsValid(Manifest, MaxManifestLength) && Content.Length <= MaxBytes && (Members?.Length ?? 0) <= MaxMemberBytes;
 
     /// <summary>An empty operation.</summary>
     public static Operation None { get; } = new(0, "", new Value([]));

@@ -34,4 +34,7 @@ internal sealed record VoteDetail(int Participant, AbortCause Cause, Operation? 
 {
     /// <summary>The maximum size of all results of a transaction, in bytes. Each participant has an equal share.</summary>
     public const int MaxResultBytes = 48 * 1024;
+
+    /// <summary>The token that the next attempt needs to pass a <see cref="Requests.RequestBarrier"/>; 0 for none.</summary>
+    public long Barrier { get; init; }
 }

@@ -24,7 +24,11 @@ internal static class EnlistedActors
         var parts = name.Split(':', 2)[1].Split('/', 2);
         var shards = AkkaSharding.FindRegion(system, Uri.UnescapeDataString(parts[0])).Children();
         var entities = shards.Select(shard => shard.Child(Uri.EscapeDataString(parts[1])));
-        return entities.Concat(system.FindLocal(parts[1].Split('/')).Children()).Where(actor => MovableParticipants.NameOf(actor) == name);
+
+        // A manager has a further child, which is not the singleton.
+        var manager = system.FindLocal(parts[1].Split('/'));
+        IActorRef[] singleton = manager.SingletonSettings() is { } settings ? [manager.Child(settings.SingletonName)] : [];
+        return entities.Concat(singleton).Where(actor => MovableParticipants.NameOf(actor) == name);
     }
 
     private static bool MayVote(IActorRef actor, bool isMovable)

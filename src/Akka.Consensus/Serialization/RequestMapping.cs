@@ -19,10 +19,11 @@ internal static class RequestMapping
         Timestamp = tag.Timestamp,
         IsRepeatable = tag.IsRepeatable,
         HadConflict = tag.HadConflict,
+        Barriers = { tag.Barriers },
     };
 
-    public static RequestTag? FromProto(Proto.RequestTag? tag) =>
-        tag is null ? null : new(FromProto(tag.Key), tag.Digest, tag.Timestamp, tag.IsRepeatable, tag.HadConflict);
+    public static RequestTag? FromProto(Proto.RequestTag? tag) => tag is null ? null
+        : new(FromProto(tag.Key), tag.Digest, tag.Timestamp, tag.IsRepeatable, tag.HadConflict) { Barriers = tag.Barriers.ToArray() };
 
     [return: NotNullIfNotNull(nameof(detail))]
     public static Proto.VoteDetail? ToProto(VoteDetail? detail) => detail is null ? null : new()
@@ -31,11 +32,12 @@ internal static class RequestMapping
         Cause = (int)detail.Cause,
         Result = ToProto(detail.Result),
         Timestamp = detail.Timestamp,
+        Barrier = detail.Barrier,
     };
 
     [return: NotNullIfNotNull(nameof(detail))]
-    public static VoteDetail? FromProto(Proto.VoteDetail? detail) =>
-        detail is null ? null : new(detail.Participant, (AbortCause)detail.Cause, FromProto(detail.Result), detail.Timestamp);
+    public static VoteDetail? FromProto(Proto.VoteDetail? detail) => detail is null ? null
+        : new(detail.Participant, (AbortCause)detail.Cause, FromProto(detail.Result), detail.Timestamp) { Barrier = detail.Barrier };
 
     public static VoteDetail[] FromProto(IEnumerable<Proto.VoteDetail> details) => [.. details.Select(detail => FromProto(detail))];
 
@@ -55,17 +57,37 @@ internal static class RequestMapping
     public static Receipt? FromProto(Proto.Receipt? receipt) => receipt is null ? null : new(FromProto(receipt.Key), receipt.Digest,
         receipt.IsRepeatable, TimeSpan.FromTicks(receipt.AtTicks), FromProto(receipt.Result), receipt.IsRefused ? receipt.Refusal : null);
 
-    public static Proto.GetReceipt ToProto(GetReceipt get) =>
-        new() { Query = ToProto(new ReceiptQuery(get.Client, get.Number, get.Key, get.IsFenced)), Participant = get.Participant };
+    public static Proto.RequestBarrier ToProto(RequestBarrier barrier) =>
+        new() { Key = ToProto(barrier.Key), Token = barrier.Token, AtTicks = barrier.At.Ticks };
 
-    public static GetReceipt FromProto(Proto.GetReceipt get) =>
-        new(new ClientId(get.Query.Client), get.Query.Number, get.Participant, FromProto(get.Query.Key), get.Query.IsFenced);
+    public static RequestBarrier FromProto(Proto.RequestBarrier barrier) =>
+        new(FromProto(barrier.Key), barrier.Token, TimeSpan.FromTicks(barrier.AtTicks));
 
-    public static Proto.ReceiptQuery ToProto(ReceiptQuery query) =>
-        new() { Client = query.Client.Value, Number = query.Number, Key = ToProto(query.Key), IsFenced = query.IsFenced };
+    public static Proto.ParticipantStarted ToProto(ParticipantStarted fence) =>
+        new() { Barriers = { fence.Barriers.Select(ToProto) }, ClockStepTicks = fence.ClockStep.Ticks };
 
-    public static ReceiptQuery FromProto(Proto.ReceiptQuery query) =>
-        new(new ClientId(query.Client), query.Number, FromProto(query.Key), query.IsFenced);
+    public static ParticipantStarted FromProto(Proto.ParticipantStarted fence) =>
+        new() { Barriers = fence.Barriers.Select(FromProto).ToArray(), ClockStep = TimeSpan.FromTicks(fence.ClockStepTicks) };
+
+    public static Proto.GetReceipt ToProto(GetReceipt get) => new() { Query = ToProto(get.ToQuery()), Participant = get.Participant };
+
+    public static GetReceipt FromProto(Proto.GetReceipt get)
+    {
+        var query = FromProto(get.Query);
+        return new(query.Client, query.Number, get.Participant, query.Key, query.IsFenced, query.BarrierSeed);
+    }
+
+    public static Proto.ReceiptQuery ToProto(ReceiptQuery query)
+    {
+        Proto.ReceiptQuery proto =
+            new() { Client = query.Client.Value, Number = query.Number, Key = ToProto(query.Key), IsFenced = query.IsFenced };
+        if (query.BarrierSeed is { } seed)
+            proto.BarrierSeed = seed;
+        return proto;
+    }
+
+    public static ReceiptQuery FromProto(Proto.ReceiptQuery query) => new(new ClientId(query.Client), query.Number, FromProto(query.Key),
+        query.IsFenced, query.HasBarrierSeed ? query.BarrierSeed : null);
 
     public static Proto.ReceiptReport ToProto(ReceiptReport report) =>
         new() { Client = report.Client.Value, Number = report.Number, Receipt = ToProto(report.Receipt) };

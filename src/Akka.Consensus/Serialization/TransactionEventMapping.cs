@@ -41,7 +41,7 @@ internal static class TransactionEventMapping
         VotesCheckpoint kept => new Proto.TransactionEvent { VotesCheckpoint = Write(kept) },
         Changed changed => new Proto.TransactionEvent { Changed = TransactionMapping.ToProto(changed.Operation) },
         ParticipantCheckpoint kept => new Proto.TransactionEvent { ParticipantCheckpoint = Write(kept) },
-        ParticipantStarted => new Proto.TransactionEvent { ParticipantStarted = new Proto.Empty() },
+        ParticipantStarted fence => new Proto.TransactionEvent { ParticipantStarted = RequestMapping.ToProto(fence) },
         _ => null,
     };
 
@@ -80,7 +80,7 @@ internal static class TransactionEventMapping
         Body.BranchForgotten => new BranchForgotten(new TransactionId(stored.BranchForgotten)),
         Body.Changed => new Changed(TransactionMapping.FromProto(stored.Changed)),
         Body.ParticipantCheckpoint => FromProto(stored.ParticipantCheckpoint),
-        Body.ParticipantStarted => new ParticipantStarted(),
+        Body.ParticipantStarted => RequestMapping.FromProto(stored.ParticipantStarted),
         _ => throw CommandMapping.Unknown("journal event of a transaction"),
     };
 
@@ -149,6 +149,7 @@ internal static class TransactionEventMapping
             State = kept.State is { } state ? TransactionMapping.ToProto(state) : null,
             IsVerified = kept.IsVerified,
             Receipts = { kept.Receipts.Select(RequestMapping.ToProto) },
+            Barriers = { kept.Barriers.Select(RequestMapping.ToProto) },
         };
         proto.Branches.AddRange(kept.Branches.Select(Write));
         proto.Ended.AddRange(kept.Ended.Select(Write));
@@ -163,6 +164,7 @@ internal static class TransactionEventMapping
             ? TransactionMapping.FromProto(state) : null, proto.IsVerified)
         {
             Receipts = proto.Receipts.Select(receipt => RequestMapping.FromProto(receipt)).ToArray(),
+            Barriers = proto.Barriers.Select(RequestMapping.FromProto).ToArray(),
         };
 
     private static Proto.BranchSnapshot Write(BranchSnapshot branch)

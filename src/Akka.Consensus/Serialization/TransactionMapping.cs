@@ -197,7 +197,10 @@ internal static class TransactionMapping
 
     /// <summary>Maps a received or stored operation.</summary>
     public static Operation FromProto(Proto.Operation? proto) =>
-        new(CommandMapping.Whole(proto).Serializer, proto.Manifest, new Value(proto.Content.Span));
+        new(CommandMapping.Whole(proto).Serializer, proto.Manifest, new Value(proto.Content.Span))
+        {
+            Members = proto.Members.IsEmpty ? null : new Value(proto.Members.Span),
+        };
 
     /// <summary>Maps a participant's operation.</summary>
     public static Proto.Operation ToProto(Operation operation) => new()
@@ -205,6 +208,7 @@ internal static class TransactionMapping
         Serializer = operation.Serializer,
         Manifest = operation.Manifest,
         Content = UnsafeByteOperations.UnsafeWrap(operation.Content.Bytes),
+        Members = operation.Members is { } members ? UnsafeByteOperations.UnsafeWrap(members.Bytes) : ByteString.Empty,
     };
 
     private static Run Read(Proto.RunTransaction run) => new(new ClientId(run.Client), run.Number, FromProto(run.Transaction),

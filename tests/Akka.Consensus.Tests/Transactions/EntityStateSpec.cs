@@ -87,7 +87,8 @@ public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixtur
         var operation = new Hidden().Plus(1);
 
         Assert.Contains("Hidden._sum", await _entity.Ask<string>(operation, Patience), StringComparison.Ordinal);
-        Assert.Throws<ArgumentException>("operation", () => node.Begin(new(), (_entity!, operation)));
+        await Assert.ThrowsAsync<ArgumentException>(() => node.Begin(new(), (_entity!, operation)).ExecuteAsync(Patience));
+        Assert.IsType<Committed>(await node.CommitAsync((_entity!, operation)));
     }
 
     [Fact]

@@ -116,6 +116,65 @@ public sealed class ExecuteSpec(TransactionNode node) : IClassFixture<Transactio
             () => node.Begin(new() { Protocol = CommitProtocol.ThreePhase }, (a, Read)).ExecuteAsync(Patience));
     }
 
+    [Fact]
+    public async Task A_repeat_with_the_generated_id_should_take_effect_once()
+    {
+        var (a, b) = (await OpenAsync(), await OpenAsync());
+        var first = Transfer(new(), a, b, 40);
+        await first.ExecuteAsync(Patience);
+
+        foreach (var id in new[] { first.Id, first.Begun!.Id })
+            Assert.Equal([60, 140], BalancesIn(await Transfer(new() { Id = id.Value }, a, b, 40).ExecuteAsync(Patience)));
+    }
+
+    [Fact]
+    public async Task An_aborted_transaction_should_not_be_called_committed()
+    {
+        var refused = node.Begin(new(), (await OpenAsync(), new Move("ada", -150)));
+        Assert.IsType<Aborted>(await refused.ExecuteAsync(Patience));
+
+        var again = await Assert.ThrowsAsync<InvalidOperationException>(() => refused.ExecuteAsync(Patience));
+
+        Assert.Contains("has already run", again.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(40, "already committed")]
+    [InlineData(150, "already refused (ada has only 100)")]
+    public async Task A_reused_id_should_report_its_first_outcome(long amount, string text)
+    {
+        var (a, b, order) = (await OpenAsync(), await OpenAsync(), new TransactionOptions { Id = "order" });
+        var first = await Transfer(order, a, b, amount).ExecuteAsync(Patience);
+
+        var reused = await Assert.ThrowsAsync<TransactionIdReusedException>(() => Transfer(order, a, b, 1).ExecuteAsync(Patience));
+
+        Assert.Contains(text, reused.Message, StringComparison.Ordinal);
+        Assert.Equal(first, reused.FirstOutcome);
+    }
+
+    [Fact]
+    public async Task A_fingerprint_should_stand_for_the_operations()
+    {
+        var (a, b, order) = (await OpenAsync(), await OpenAsync(), new TransactionOptions { Id = "order", Fingerprint = "one tea" });
+        await Transfer(order, a, b, 40).ExecuteAsync(Patience);
+
+        Assert.Equal([60, 140], BalancesIn(await Transfer(order, a, b, 41).ExecuteAsync(Patience)));
+        var other = await Assert.ThrowsAsync<TransactionIdReusedException>(
+            () => Transfer(order with { Fingerprint = "two teas" }, a, b, 40).ExecuteAsync(Patience));
+        Assert.Equal([60, 140], BalancesIn(other.FirstOutcome));
+    }
+
+    [Fact]
+    public void The_stored_hashes_of_a_request_should_never_change()
+    {
+        var operation = new Operation(7, "m", Core.Value.Of("40"));
+        (string, Operation)[] parts = [("b", operation), ("a", operation)];
+
+        Assert.Equal("e2024e31272fde1bd05d8bdaa30ea972", $"{RequestTags.KeyOf("order-17"):x32}");
+        Assert.Equal("2c79148dfa689905", $"{RequestTags.DigestOf(parts, fingerprint: null):x16}");
+        Assert.Equal("e027c129549a3998", $"{RequestTags.DigestOf(parts, "tea"):x16}");
+    }
+
     private static List<long> BalancesIn(TransactionOutcome? outcome) =>
         [.. Enumerable.Range(0, 2).Select(Assert.IsType<Committed>(outcome).ResultOf<long>)];
 

@@ -98,6 +98,9 @@ public sealed class TransactionWireSpec : IDisposable
         new ReceiptQuery(Client, 5, Tag.Key, IsFenced: true),
         new ReceiptReport(Client, 5, Receipt),
         new ReceiptReport(Client, 5, null),
+        new GetReceipt(Client, 6, "c", Tag.Key, IsFenced: true, BarrierSeed: 3),
+        new Voted(TwoPhase, Vote.No, "barred", new VoteDetail(0, AbortCause.Conflict) { Barrier = 9 }),
+        new Core.AtomicCommit.Prepare(TwoPhase, Operation with { Members = Value.Of("ab") }, Tag with { Barriers = [0, 9] }),
     ];
 
     private static readonly IEvent[] Stored =
@@ -122,6 +125,8 @@ public sealed class TransactionWireSpec : IDisposable
         new BranchForgotten(Id),
         new Changed(Operation),
         new ParticipantStarted(),
+        new ParticipantStarted { Barriers = [new(Tag.Key, 9, Receipt.At)], ClockStep = TimeSpan.FromHours(1) },
+        new ParticipantCheckpoint([], [], [], []) { Barriers = [new(Tag.Key, 9, Receipt.At)] },
         new ParticipantCheckpoint(
             [new BranchSnapshot(Paxos, Operation, BranchState.PreCommitted, null, IsReadOnly: true),
                 new BranchSnapshot(TwoPhase, Operation.None, BranchState.Done, Decision.Abort)],

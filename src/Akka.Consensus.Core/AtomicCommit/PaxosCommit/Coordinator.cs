@@ -24,7 +24,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     : AtomicCommit.Coordinator(transaction, settings)
 {
     private readonly TimeSpan _retryInterval = settings.RetryInterval;
-    private readonly TimeSpan _patience = 2 * settings.RetryInterval;
+    private readonly TimeSpan _patience = settings.ResponseTimeout;
     private readonly TimeSpan _longestSearch = settings.Patience;
     private readonly TimeSpan _suspicion = settings.SuspicionTimeout;
     private readonly string _name = VoteValue.NameOf(transaction);

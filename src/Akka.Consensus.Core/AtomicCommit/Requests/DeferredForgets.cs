@@ -16,7 +16,7 @@ internal sealed class DeferredForgets(CommitSettings settings)
     public void Add(TimeSpan decidedAt, string participant, TransactionId id)
     {
         if (!_ids.TryGetValue(participant, out var ids) || ids.Count == MaxPerParticipant)
-            _due.Enqueue((participant, _ids[participant] = ids = [], decidedAt + (4 * settings.RetryInterval)));
+            _due.Enqueue((participant, _ids[participant] = ids = [], decidedAt + settings.ForgetDelay));
         ids.Add(id);
     }
 

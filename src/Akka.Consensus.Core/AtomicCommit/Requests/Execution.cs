@@ -3,25 +3,34 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.AtomicCommit.Requests;
 
 /// <summary>
-/// The client's side of one call. Begins a further attempt only when the last one is known to be aborted. Reports a repeatable request as
-/// aborted only if a participant has confirmed that no earlier call has committed it. Not thread-safe.
+/// The client's side of one call, and the only source of its outcome. Begins a further attempt only when the last one is known to be
+/// aborted. Reports an abort only if no earlier attempt with the same id has committed, or still can. Not thread-safe.
 /// </summary>
 internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings settings)
 {
+    /// <summary>Ends each message that is true only of the present call.</summary>
+    public const string OnlyThisCall = "This call had no effect, but an earlier call with the same id may have committed, or still can.";
+
     private readonly SortedDictionary<int, Operation?> _results = [];
-    private RequestTag _request = request;
+    private RequestTag _request = request with { Barriers = [0] };
     private Abort? _abort;
     private bool _mayRetry;
     private bool _isCommitted;
     private bool _isForgotten;
+    private bool _canNobodyVote;
     private int _retries;
     private int _timeouts;
+    private int _barrierLookups;
 
     /// <summary>For a caller that knows only the id.</summary>
     public bool IgnoresDigest { get; init; }
 
-    // The application has seen the operation, so that participant had no receipt, and its no was stored.
-    private bool IsRejected => _abort is { Cause: AbortCause.Refused or AbortCause.Failed };
+    // A generated id can be repeated too, as soon as its first call has returned it.
+    private bool MayShareId => _request.IsRepeatable || !_mayRetry || _abort?.Cause == AbortCause.Repeated;
+
+    // A refusal's receipt stops all other attempts, and an overload claims nothing about them.
+    private bool IsAbortCertain => !_isCommitted
+        && (_abort?.Cause == AbortCause.Overloaded || (_abort?.Cause == AbortCause.Refused && _request.IsRepeatable));
 
     private bool IsTransient => _abort is { Cause: AbortCause.None or AbortCause.Conflict or AbortCause.Timeout };
 
@@ -38,6 +47,9 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     /// <summary>The time that is left, for <see cref="Run.Timeout"/>.</summary>
     public TimeSpan Remaining(TimeSpan now) => deadline == TimeSpan.MaxValue ? deadline : now < deadline ? deadline - now : TimeSpan.Zero;
 
+    /// <summary>How long to wait for the answer to an attempt that begins now.</summary>
+    public TimeSpan AnswerTimeout(TimeSpan now) => Deadline.After(Remaining(now), 2 * settings.MaxAnswerDelay);
+
     /// <summary>Handles the answer to an attempt; null if none arrived in time.</summary>
     public Step OnOutcome(TimeSpan now, Transaction attempt, IReply? reply)
     {
@@ -49,8 +61,13 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
                 foreach (var detail in commit.Details)
                     _results[detail.Participant] = detail.Result;
                 return _results.Count == attempt.Participants.Length ? new Step.Committed(_results) : Lookup(now);
-            case Outcome { Decision: Decision.Abort } abort:
-                return OnAbort(now, Abort.Of(attempt, abort));
+            case Outcome { Decision: Decision.Abort } outcome:
+                _abort = Abort.Of(attempt, outcome);
+                if (outcome.Details is [{ Barrier: not 0 and var token }])
+                    _request = _request with { Barriers = [.. _request.Barriers.Append(token).TakeLast(Transaction.MaxParticipants)] };
+                else if (_abort.Cause == AbortCause.Conflict)
+                    _request = _request with { HadConflict = true };
+                return _abort.Cause == AbortCause.Timeout ? new Step.Diagnose(attempt) : OnAbort(now, _abort);
             case OutcomeForgotten:
                 _isForgotten = true;
                 return Lookup(now);
@@ -59,42 +76,19 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         }
     }
 
-    /// <summary>Handles the participants' reports, in their order; null for one that has not responded.</summary>
-    public Step OnReceipts(TimeSpan now, IReadOnlyList<ReceiptReport?> reports)
+    /// <summary>Handles the enlisted actors that cannot vote. They end the retries, but say nothing about earlier calls.</summary>
+    public Step OnDiagnosis(TimeSpan now, Transaction attempt, IReadOnlyList<string> nonParticipants)
     {
-        var wasCommitted = _isCommitted;
-        var receipts = reports.Select((report, index) => (Index: index, Item: report?.Receipt!)).Where(r => r.Item is not null).ToList();
-        foreach (var (index, receipt) in receipts.Where(r => r.Item.Refusal is null && IsOwn(r.Item)))
-            (_results[index], _isCommitted) = (receipt.Result, true);
-        int? silent = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => (int?)r.Index).Min();
-        var mayWait = silent is not null && now < deadline;
-
-        // A participant may have reported before a concurrent call reached it.
-        var mayBeOutdated = !wasCommitted && silent is null && _results.Count < reports.Count;
-        if (_isCommitted)
-            return mayWait || mayBeOutdated ? Lookup(now) : new Step.Committed(_results);
-        if (receipts.Exists(r => r.Item.Refusal is null) || (receipts.Count > 0 && !IsOwn(receipts.MinBy(r => r.Item.At).Item)))
-            return new Step.Mismatch();
-        if (receipts.Count > 0 && receipts.MinBy(r => r.Item.At) is var first)
-            return new Step.Aborted(new Abort(AbortCause.Refused, first.Index, first.Item.Refusal!));
-        if (IsRejected)
-            return new Step.Aborted(_abort!);
-        return mayWait && (_abort?.Cause != AbortCause.Overloaded || reports.All(r => r is null))
-            ? Lookup(now)
-            : WithoutReceipt(now, silent, isConfirmed: reports.Any(r => r is not null));
+        _canNobodyVote = nonParticipants.Count == attempt.Participants.Length;
+        return OnAbort(now, nonParticipants is [var first, ..] ? Abort.OfNonParticipant(attempt, first) : _abort!);
     }
-
-    /// <summary>Whether a receipt with the request's id is for the same operations.</summary>
-    protected virtual bool IsOwn(Receipt receipt) => IgnoresDigest || receipt.Digest == _request.Digest;
 
     /// <summary>An attempt was aborted, or could not begin.</summary>
     public Step OnAbort(TimeSpan now, Abort abort)
     {
         _abort = abort;
-        if (abort.Cause == AbortCause.Conflict)
-            _request = _request with { HadConflict = true };
-        if (!IsTransient || !_mayRetry || now >= deadline)
-            return _request.IsRepeatable ? Lookup(now) : GiveUp(silent: null);
+        if (!WillRetry(now))
+            return MayShareId ? Lookup(now) : GiveUp(silent: null);
         if (abort.Cause != AbortCause.Timeout)
             return Retry(now);
 
@@ -103,39 +97,103 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         return Lookup(now);
     }
 
-    private Step WithoutReceipt(TimeSpan now, int? silent, bool isConfirmed)
+    /// <summary>Handles the participants' reports, in their order; null for one that has not responded.</summary>
+    /// <remarks>
+    /// The first row that applies decides:
+    /// <code>
+    /// a commit of this request                    Committed, when all results are there or the time is up
+    /// a commit or first refusal of another one    Mismatch
+    /// a refusal of this request                   Aborted
+    /// the attempt was refused, or overloaded      Aborted
+    /// the lookup has asked for barriers           Aborted if one participant confirms; otherwise again, or InDoubt
+    /// a participant is silent, with time left     another lookup
+    /// the attempt's outcome is forgotten          Forgotten
+    /// there was no attempt                        NotFound; InDoubt if a participant is silent
+    /// the attempt has met a receipt               Forgotten; InDoubt if a participant is silent
+    /// time is left                                another attempt
+    /// no other call can have the id               Aborted
+    /// otherwise                                   a lookup that asks for barriers; InDoubt if all are silent
+    /// </code>
+    /// </remarks>
+    public Step OnReceipts(TimeSpan now, IReadOnlyList<ReceiptReport?> reports)
     {
+        var wasCommitted = _isCommitted;
+        var receipts = reports.Select((report, index) => (Index: index, Item: report?.Receipt!)).Where(r => r.Item is not null).ToList();
+        foreach (var (index, receipt) in receipts.Where(r => r.Item.Refusal is null && IsOwn(r.Item)))
+            (_results[index], _isCommitted) = (receipt.Result, true);
+        int? silent = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => (int?)r.Index).Min();
+        if (!_isCommitted)
+            return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, silent, reports.Any(r => r is not null));
+
+        // A participant may have reported before a concurrent call reached it.
+        var mayBeOutdated = !wasCommitted && silent is null && _results.Count < reports.Count;
+        return (silent is not null && now < deadline) || mayBeOutdated ? Lookup(now) : new Step.Committed(_results);
+    }
+
+    /// <summary>Whether a receipt with the request's id is for the same operations.</summary>
+    protected virtual bool IsOwn(Receipt receipt) => IgnoresDigest || receipt.Digest == _request.Digest;
+
+    /// <summary>Asks the participants. Each lookup gets a little time, even after the deadline.</summary>
+    protected virtual Step.Lookup Lookup(TimeSpan now)
+    {
+        var (shortest, longest) = (settings.MinQuestionTime, settings.MaxLookupTime);
+        if (IsAbortCertain)
+            return new(shortest, _request.Key, IsFenced: false, BarrierSeed: null);
+        var isGivingUp = !_isCommitted && _abort is { Cause: not AbortCause.Repeated } && !WillRetry(now);
+        var timeout = TimeSpan.FromTicks(Math.Clamp(Remaining(now).Ticks, shortest.Ticks, longest.Ticks));
+        return isGivingUp
+            ? new(ExponentialBackoff.After(_barrierLookups++, shortest, timeout), _request.Key, IsFenced: true, _request.Timestamp)
+            : new(timeout, _request.Key, IsFenced: _isCommitted || MayShareId, BarrierSeed: null);
+    }
+
+    private bool WillRetry(TimeSpan now) => IsTransient && _mayRetry && now < deadline;
+
+    private Step FirstOutcomeIn(List<(int Index, Receipt Item)> receipts)
+    {
+        var (index, first) = receipts.MinBy(r => (r.Item.Refusal is not null, r.Item.At));
+        Step outcome = first.Refusal is { } reason
+            ? new Step.Aborted(new Abort(AbortCause.Refused, index, reason))
+            : new Step.Committed(receipts.Where(r => r.Item.Digest == first.Digest).ToDictionary(r => r.Index, r => r.Item.Result));
+        return IsOwn(first) ? outcome : new Step.Mismatch(outcome);
+    }
+
+    private Step WithoutReceipt(TimeSpan now, int? silent, bool hasAnyResponded)
+    {
+        if (IsAbortCertain)
+            return GiveUp(silent);
+        if (_barrierLookups > 0 && (hasAnyResponded || _canNobodyVote))
+            return GiveUp(silent);
+        if (silent is not null && now < deadline)
+            return Lookup(now);
         if (_isForgotten)
             return new Step.Forgotten();
         if (_abort is null)
             return silent is null ? new Step.NotFound() : new Step.InDoubt();
         if (_abort.Cause == AbortCause.Repeated)
             return silent is null ? new Step.Forgotten() : new Step.InDoubt();
-        if (IsTransient && _mayRetry && now < deadline)
+        if (WillRetry(now))
             return Retry(now);
-        return isConfirmed || !_request.IsRepeatable ? GiveUp(silent) : new Step.InDoubt();
+        if (!MayShareId)
+            return GiveUp(silent);
+        return hasAnyResponded ? Lookup(now) : new Step.InDoubt();
     }
 
-    private Step.Aborted GiveUp(int? silent) =>
-        new(IsTransient ? _abort! with { Cause = AbortCause.Timeout, Participant = silent ?? _abort.Participant } : _abort!);
+    private Step.Aborted GiveUp(int? silent)
+    {
+        Invariant.Require(_abort is not null && !_isCommitted, "only an aborted attempt ends a call as aborted");
+        if (IsTransient)
+            return new(_abort with { Cause = AbortCause.Timeout, Participant = silent ?? _abort.Participant });
+        var isPartial = _abort.Cause == AbortCause.Overloaded && MayShareId;
+        return new(isPartial ? _abort with { Reason = $"{_abort.Reason.TrimEnd('.')}. {OnlyThisCall}" } : _abort);
+    }
 
     // The first retries wait in the queues. The pause is for a resource that refuses instead of waiting.
     private Step.Attempt Retry(TimeSpan now)
     {
+        Invariant.Require(_abort is not null && !_isCommitted, "an attempt follows only an aborted one");
         var pause = ++_retries < 3 ? TimeSpan.Zero : ExponentialBackoff.After(_retries - 3, settings.WoundDelay, settings.RetryInterval);
         return NextAttempt(pause < Remaining(now) ? pause : Remaining(now));
     }
 
-    // A slow disk or network must not end every attempt.
-    private Step.Attempt NextAttempt(TimeSpan delay) =>
-        new(_request, ExponentialBackoff.After(_timeouts, 8 * settings.RetryInterval, 256 * settings.RetryInterval), delay);
-
-    // A lookup that could only change the reason is short. Each lookup gets a little time, even after the deadline.
-    private Step.Lookup Lookup(TimeSpan now)
-    {
-        var shortest = 4 * settings.RetryInterval.Ticks;
-        var isBrief = !_isCommitted && (IsRejected || _abort?.Cause == AbortCause.Overloaded);
-        var ticks = isBrief ? shortest : Math.Clamp(Remaining(now).Ticks, shortest, 16 * shortest);
-        return new Step.Lookup(TimeSpan.FromTicks(ticks), IsFenced: _isCommitted || (_request.IsRepeatable && !IsRejected));
-    }
+    private Step.Attempt NextAttempt(TimeSpan delay) => new(_request, settings.MaxSilenceAfter(_timeouts), delay);
 }

@@ -10,11 +10,14 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 /// <param name="Key">A hash of the request's id.</param>
 /// <param name="Digest">A hash of its participants and operations.</param>
 /// <param name="Timestamp">Its priority: a lower one is older, and goes first. All attempts of one call have the same.</param>
-/// <param name="IsRepeatable">Whether the caller has chosen the id, and so may repeat the request.</param>
+/// <param name="IsRepeatable">Whether the caller has chosen the id. Only then can an earlier call have used it.</param>
 /// <param name="HadConflict">Whether a conflict has aborted an earlier attempt.</param>
 internal sealed record RequestTag(UInt128 Key, ulong Digest, long Timestamp, bool IsRepeatable, bool HadConflict = false)
 {
-    public bool IsSound => Command.IsInRange(Timestamp);
+    /// <summary>The tokens of the <see cref="RequestBarriers"/> that the call has met. Empty from 0.6, which cannot learn any.</summary>
+    public IReadOnlyList<long> Barriers { get; init; } = [];
+
+    public bool IsSound => Command.IsInRange(Timestamp) && Barriers.Count <= Transaction.MaxParticipants && Barriers.All(Command.IsInRange);
 }
 
 /// <summary>The participant is alive, and has the operation. Its vote may still be missing.</summary>
@@ -29,17 +32,21 @@ internal sealed record Wound(Transaction Transaction) : ITransactionMessage;
 /// <param name="Participant">The participant.</param>
 /// <param name="Key">See <see cref="RequestTag.Key"/>.</param>
 /// <param name="IsFenced">Whether the client relies on a missing receipt. Then a former instance must not answer.</param>
-internal sealed record GetReceipt(ClientId Client, long Number, string Participant, UInt128 Key, bool IsFenced)
+/// <param name="BarrierSeed">Unless null, a participant without a receipt raises a <see cref="RequestBarrier"/> first.</param>
+internal sealed record GetReceipt(ClientId Client, long Number, string Participant, UInt128 Key, bool IsFenced, long? BarrierSeed = null)
     : CoordinatorRequest(Client, Number)
 {
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Support.PlainText.IsValid(Participant, Transaction.MaxNameLength);
+    public override bool IsSound =>
+        base.IsSound && Support.PlainText.IsValid(Participant, Transaction.MaxNameLength) && Command.IsInRange(BarrierSeed ?? 0);
+
+    public ReceiptQuery ToQuery() => new(Client, Number, Key, IsFenced, BarrierSeed);
 }
 
 /// <summary>A <see cref="GetReceipt"/> on its way from the voter to the participant.</summary>
-internal sealed record ReceiptQuery(ClientId Client, long Number, UInt128 Key, bool IsFenced) : IMessage;
+internal sealed record ReceiptQuery(ClientId Client, long Number, UInt128 Key, bool IsFenced, long? BarrierSeed = null) : IMessage;
 
-/// <summary>A participant's receipt; null if it has none, and is not in doubt about the request either.</summary>
+/// <summary>A participant's receipt; null if it has none, and no attempt of the request is queued or in doubt there.</summary>
 internal sealed record ReceiptReport(ClientId Client, long Number, Receipt? Receipt) : IReply;
 
 /// <summary>A participant's reminder to wound the younger holders for which requests still wait.</summary>

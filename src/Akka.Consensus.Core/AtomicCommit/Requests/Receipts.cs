@@ -14,12 +14,12 @@ internal sealed record Receipt(UInt128 Key, ulong Digest, bool IsRepeatable, Tim
 }
 
 /// <summary>
-/// The receipts of one participant. That of a repeatable request stays for the whole retention, however many follow it. Any other is only
-/// needed by a call that has lost its results in a failover, so it may be dropped earlier. Not thread-safe.
+/// The receipts of one participant. That of a repeatable request stays for the whole retention, however many follow it. That of a
+/// request with a generated id is dropped earlier if the memory is full, so that such requests are never refused. Not thread-safe.
 /// </summary>
 internal class Receipts(CommitSettings settings)
 {
-    private const int MaxUnrepeatableBytes = 1024 * 1024;
+    private const int MinUnrepeatableBytes = 1024 * 1024;
 
     private readonly Dictionary<UInt128, Receipt> _byKey = [];
     private readonly Pool _repeatable = new();
@@ -77,7 +77,8 @@ internal class Receipts(CommitSettings settings)
         while (_repeatable.Bytes > Math.Min(settings.MinReceiptBytes, settings.MaxReceiptBytes / 2)
             && HasExpired(_repeatable.Peek(), wallClock))
             DropOldest(_repeatable);
-        while (_others.Bytes > MaxUnrepeatableBytes || (_others.Count > 0 && HasExpired(_others.Peek(), wallClock)))
+        var room = Math.Max(MinUnrepeatableBytes, settings.MaxReceiptBytes - _repeatable.Bytes);
+        while (_others.Bytes > room || (_others.Count > 0 && HasExpired(_others.Peek(), wallClock)))
             DropOldest(_others);
     }
 

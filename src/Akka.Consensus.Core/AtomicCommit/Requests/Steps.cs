@@ -7,15 +7,26 @@ internal abstract record Step
     /// <param name="Request">For <see cref="Run.Request"/>.</param>
     /// <param name="MaxSilence">For <see cref="Run.MaxSilence"/>.</param>
     /// <param name="Delay">The pause before it.</param>
-    public sealed record Attempt(RequestTag Request, TimeSpan MaxSilence, TimeSpan Delay) : Step;
+    public sealed record Attempt(RequestTag Request, TimeSpan MaxSilence, TimeSpan Delay) : Step
+    {
+        public Run ToRun(ClientId client, long number, Transaction attempt, IReadOnlyList<Operation> operations, TimeSpan timeout) =>
+            new(client, number, attempt, operations, timeout) { Request = Request, MaxSilence = MaxSilence };
+    }
 
-    /// <summary>Send a <see cref="GetReceipt"/> for each participant, and report with <see cref="Execution.OnReceipts"/>.</summary>
-    public sealed record Lookup(TimeSpan Timeout, bool IsFenced) : Step;
+    /// <summary>Find the enlisted actors that cannot vote, and report with <see cref="Execution.OnDiagnosis"/>.</summary>
+    public sealed record Diagnose(Transaction Transaction) : Step;
+
+    /// <summary>Send the question to each participant, and report with <see cref="Execution.OnReceipts"/>.</summary>
+    public sealed record Lookup(TimeSpan Timeout, UInt128 Key, bool IsFenced, long? BarrierSeed) : Step
+    {
+        public GetReceipt ToQuestion(ClientId client, long number, string participant) =>
+            new(client, number, participant, Key, IsFenced, BarrierSeed);
+    }
 
     /// <summary>The request was committed. A participant whose result is not known is missing.</summary>
     public sealed record Committed(IReadOnlyDictionary<int, Operation?> Results) : Step;
 
-    /// <summary>The request has had no effect.</summary>
+    /// <summary>The request has had no effect, and no earlier attempt will have one. An overload speaks only of this call.</summary>
     public sealed record Aborted(Abort Abort) : Step;
 
     /// <summary>The request may have been committed, or may still be.</summary>
@@ -24,8 +35,8 @@ internal abstract record Step
     /// <summary>The outcome of the last attempt is lost.</summary>
     public sealed record Forgotten : Step;
 
-    /// <summary>A participant remembers the id with other operations.</summary>
-    public sealed record Mismatch : Step;
+    /// <summary>A participant remembers the id with other operations, which were committed or refused.</summary>
+    public sealed record Mismatch(Step First) : Step;
 
     /// <summary>No participant remembers the request. Only after <see cref="Execution.Find"/>.</summary>
     public sealed record NotFound : Step;

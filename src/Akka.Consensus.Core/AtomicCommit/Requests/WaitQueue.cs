@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.AtomicCommit.Requests;
 
 /// <summary>What an attempt needs before it can vote.</summary>
@@ -31,8 +33,15 @@ internal class WaitQueue
     public virtual bool IsOlder(Participant one, Participant other) =>
         (one.Request?.Timestamp ?? -1, one.Transaction.Id).CompareTo((other.Request?.Timestamp ?? -1, other.Transaction.Id)) < 0;
 
+    /// <summary>Whether a waiting transaction wounds one that it waits for.</summary>
+    public virtual bool Wounds(Participant waiter, Participant holder) => holder.Request is not null && IsOlder(waiter, holder);
+
+    /// <summary>Whether a transaction still excludes others from its keys.</summary>
+    public virtual bool HoldsKeys(Participant holder) => holder.IsInDoubt;
+
     public Claim Add(Participant branch)
     {
+        Invariant.Require(branch is { State: BranchState.Voting, Claim: null }, "an attempt is queued once, before its vote");
         var claim = new Claim(branch);
         _claims.Insert(_claims.FindLastIndex(other => IsOlder(other.Branch, branch)) + 1, claim);
         return branch.Claim = claim;

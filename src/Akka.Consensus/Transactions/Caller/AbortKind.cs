@@ -18,6 +18,6 @@ public enum AbortKind
     /// <summary>A participant did not vote in time: it was down, slow, or still waiting for other transactions.</summary>
     Timeout,
 
-    /// <summary>A participant has reached a limit, such as that of its queue. Try again later.</summary>
+    /// <summary>A limit was reached. An earlier call with the same id may have committed, so try again later with that id.</summary>
     Overloaded,
 }

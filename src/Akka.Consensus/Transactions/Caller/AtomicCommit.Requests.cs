@@ -18,10 +18,8 @@ public sealed partial class AtomicCommit
 {
     private const int MaxIdPrefix = 100;
 
-    private readonly SerialBlocks _serials;
+    private readonly SharedCallerState _state;
     private readonly AttemptSlots _slots;
-
-    internal RequestTags Tags { get; } = new();
 
     private CommitSettings Settings => _consensus.Settings.Commit;
 
@@ -35,67 +33,56 @@ public sealed partial class AtomicCommit
         var entity = MovableParticipants.EntityOf(_system, region, entityId, Serialization.Unreadable.Packet);
         PlainText.Require(id, TransactionId.MaxLength, nameof(id));
         PlainText.Require(entity, Transaction.MaxNameLength, nameof(entityId));
-        var request = new CallerRequest(new TransactionId(id), Tags.Create(id, []), [entity], Operations: [], new TransactionOptions());
+        var tag = NewTag(id, digest: 0, isRepeatable: true);
+        var request = new CallerRequest(new TransactionId(id), tag, [entity], Operations: [], new TransactionOptions());
         return FindOutcomeAsync(request, timeout, cancellationToken);
     }
+
+    internal RequestTag NewTag(string id, ulong digest, bool isRepeatable) =>
+        new(RequestTags.KeyOf(id), digest, _state.NextTimestamp(), isRepeatable);
 
     internal async Task<TransactionOutcome> ExecuteAsync(CallerRequest request, TimeSpan timeout, Action<InDoubt> begun,
         CancellationToken cancellationToken)
     {
         var execution = NewExecution(request, timeout);
         var step = execution.Start();
-        Transaction? attempt = null;
+        InDoubt? latest = null;
         while (step is Step.Attempt next)
         {
             await Task.Delay(next.Delay, cancellationToken).ConfigureAwait(false);
             var (slot, refusal) = await _slots.EnterAsync(request.Participants, execution.Remaining(Clock.Now), cancellationToken)
                 .ConfigureAwait(false);
-            if (refusal is not null)
-                return await RefuseAsync(request, refusal, cancellationToken).ConfigureAwait(false);
-            Core.IReply? reply;
             using (slot)
-            {
-                attempt = await PlaceAttemptAsync(request, execution, cancellationToken).ConfigureAwait(false);
-                begun(new InDoubt(attempt, request));
-                reply = await RunAttemptAsync(attempt, request, next, execution.Remaining(Clock.Now), cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
-            if (reply is Outcome { Details: [_, ..] details })
-            {
-                Tags.Observe(details.Max(detail => detail.Timestamp));
-            }
-            else
-            {
-                _serials.Discard();
-                if (await ExplainAsync(attempt, OutcomeOf(attempt, reply), cancellationToken).ConfigureAwait(false)
-                    is Aborted { Kind: AbortKind.Failed } notAParticipant)
-                    return notAParticipant;
-            }
-
-            step = await LookUpAsync(request, execution, execution.OnOutcome(Clock.Now, attempt, reply), cancellationToken)
-                .ConfigureAwait(false);
+                step = refusal is null ? await AttemptAsync(next).ConfigureAwait(false) : execution.OnAbort(Clock.Now, refusal);
+            step = await InquireAsync(request, execution, step, cancellationToken).ConfigureAwait(false);
         }
 
-        return OutcomeOf(request, step) ?? new InDoubt(attempt!, request);
+        return OutcomeOf(request, step) ?? latest ?? throw new ConsensusOverloadedException(
+            $"Transaction {request.Id} was still waiting behind this process's other calls. {Execution.OnlyThisCall}");
+
+        async Task<Step> AttemptAsync(Step.Attempt next)
+        {
+            var taken = await TakeSerialAsync(request, execution, cancellationToken).ConfigureAwait(false);
+            var attempt = Place(AttemptIdOf(request, isFirst: latest is null), request.Participants, request.Options, taken);
+            begun(latest = new InDoubt(attempt, request));
+            var reply = await RunAttemptAsync(attempt, request, next, execution, cancellationToken).ConfigureAwait(false);
+            _state.Observe(reply);
+            return execution.OnOutcome(Clock.Now, attempt, reply);
+        }
     }
 
     internal async Task<TransactionOutcome?> FindOutcomeAsync(CallerRequest request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var execution = NewExecution(request, Durations.Answer(timeout, _requests.Settings.RequestTimeout, nameof(timeout)));
-        var step = await LookUpAsync(request, execution, execution.Find(Clock.Now), cancellationToken).ConfigureAwait(false);
+        var step = await InquireAsync(request, execution, execution.Find(Clock.Now), cancellationToken).ConfigureAwait(false);
         return step is Step.NotFound ? null : OutcomeOf(request, step) ?? throw new ConsensusUnavailableException(
-            $"The outcome of {request.Id} is not known. A participant is in doubt about it, or did not respond in time. Ask again.");
+            $"The outcome of {request.Id} is not known. An attempt is undecided, or a participant did not respond in time. Ask again.");
     }
 
-    /// <summary>An earlier call may have committed the request, so it counts as aborted only after one brief lookup.</summary>
-    private async Task<TransactionOutcome> RefuseAsync(CallerRequest request, Abort refusal, CancellationToken cancellationToken)
-    {
-        var execution = NewExecution(request, TimeSpan.Zero);
-        var step = await LookUpAsync(request, execution, execution.OnAbort(Clock.Now, refusal), cancellationToken).ConfigureAwait(false);
-        return OutcomeOf(request, step)
-            ?? throw new ConsensusOverloadedException($"This call of {request.Id} did not run. {refusal.Reason}");
-    }
+    // The request's id is there for operators. The suffix makes it unique.
+    private static TransactionId AttemptIdOf(CallerRequest request, bool isFirst) => isFirst && !request.Tag.IsRepeatable
+        ? request.Id
+        : new TransactionId($"{PlainText.Shorten(request.Id.Value, MaxIdPrefix)}.{Random.Shared.NextInt64():x16}");
 
     private Execution NewExecution(CallerRequest request, TimeSpan timeout) =>
         new(request.Tag, Deadline.After(Clock.Now, timeout), Settings) { IgnoresDigest = request.Operations.Count == 0 };
@@ -107,24 +94,21 @@ public sealed partial class AtomicCommit
             $"The voter {taken.Coordinator} runs a release before 0.6. Upgrade all members before you call ExecuteAsync.");
     }
 
-    private async ValueTask<Transaction> PlaceAttemptAsync(CallerRequest request, Execution execution, CancellationToken cancellationToken)
+    private async ValueTask<SerialTaken> TakeSerialAsync(CallerRequest request, Execution execution, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
-                var taken = await _serials.TakeAsync(4 * Settings.RetryInterval, cancellationToken).ConfigureAwait(false);
-
-                // The caller's id is there for operators. The rest makes it unique.
-                var prefix = request.Tag.IsRepeatable ? $"{PlainText.Shorten(request.Id.Value, MaxIdPrefix)}." : "";
-                return Place(new TransactionId($"{prefix}{Random.Shared.NextInt64():x16}"), request.Participants, request.Options, taken);
+                return await _state.TakeSerialAsync(Settings.MinQuestionTime, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception silent) when (silent is TimeoutException or ConsensusUnavailableException)
             {
                 if (execution.Remaining(Clock.Now) == TimeSpan.Zero)
                 {
-                    throw silent as ConsensusUnavailableException ?? new ConsensusUnavailableException(
-                        $"Transaction {request.Id} was not started. None of the voters {string.Join(", ", Voters)} responded in time.");
+                    var cause = (silent as ConsensusUnavailableException)?.Message
+                        ?? $"Transaction {request.Id} was not started. None of the voters {string.Join(", ", Voters)} responded in time.";
+                    throw new ConsensusUnavailableException(request.Tag.IsRepeatable ? $"{cause} {Execution.OnlyThisCall}" : cause);
                 }
 
                 if (silent is ConsensusUnavailableException)
@@ -133,7 +117,7 @@ public sealed partial class AtomicCommit
         }
     }
 
-    private async Task<Core.IReply?> RunAttemptAsync(Transaction attempt, CallerRequest request, Step.Attempt step, TimeSpan timeout,
+    private async Task<Core.IReply?> RunAttemptAsync(Transaction attempt, CallerRequest request, Step.Attempt step, Execution execution,
         CancellationToken cancellationToken)
     {
         var isSent = false;
@@ -142,9 +126,8 @@ public sealed partial class AtomicCommit
             return await _requests.AskAsync((client, number) =>
             {
                 isSent = true;
-                var run = new Run(client, number, attempt, request.Operations, timeout);
-                return QuestionsAbout(attempt, run with { Request = step.Request, MaxSilence = step.MaxSilence });
-            }, Deadline.After(timeout, 2 * Settings.MaxAnswerDelay), cancellationToken).ConfigureAwait(false);
+                return QuestionsAbout(attempt, step.ToRun(client, number, attempt, request.Operations, execution.Remaining(Clock.Now)));
+            }, execution.AnswerTimeout(Clock.Now), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception unanswered) when (isSent && IsUnanswered(unanswered))
         {
@@ -152,8 +135,14 @@ public sealed partial class AtomicCommit
         }
     }
 
-    private async ValueTask<Step> LookUpAsync(CallerRequest request, Execution execution, Step step, CancellationToken cancellationToken)
+    private async ValueTask<Step> InquireAsync(CallerRequest request, Execution execution, Step step, CancellationToken cancellationToken)
     {
+        if (step is Step.Diagnose(var attempt))
+        {
+            var found = await FindNonParticipantsAsync(attempt, cancellationToken).ConfigureAwait(false);
+            step = execution.OnDiagnosis(Clock.Now, attempt, found);
+        }
+
         while (step is Step.Lookup lookup)
         {
             var reports = await Task.WhenAll(request.Participants.Select(name => AskAsync(name, lookup))).ConfigureAwait(false);
@@ -168,7 +157,7 @@ public sealed partial class AtomicCommit
             {
                 var voters = Candidates();
                 return await _requests.AskAsync((client, number) => [.. voters.Select(voter =>
-                        new RequestTarget(To(voter), new GetReceipt(client, number, participant, request.Tag.Key, lookup.IsFenced)))],
+                        new RequestTarget(To(voter), lookup.ToQuestion(client, number, participant)))],
                     lookup.Timeout, cancellationToken).ConfigureAwait(false) as ReceiptReport;
             }
             catch (Exception unanswered) when (IsUnanswered(unanswered))
@@ -184,9 +173,7 @@ public sealed partial class AtomicCommit
         Step.Committed commit => new Committed { Results = new TransactionResults(_system, request.Participants, commit.Results) },
         Step.Aborted aborted => Aborted.Of(aborted.Abort, request.Participants),
         Step.Forgotten => new Forgotten(request.Id),
-        Step.Mismatch => throw new TransactionIdReusedException(
-            $"The id {request.Id} was used before with other participants or operations. Nothing was done. Use a new id for a new request. "
-            + "If this is the same request, let its operations serialize to the same bytes each time."),
+        Step.Mismatch mismatch => throw TransactionIdReusedException.Of(request.Id, OutcomeOf(request, mismatch.First)!),
         _ => null,
     };
 }

@@ -41,7 +41,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         }
 
         _requests = Requests.Get(system);
-        _serials = new SerialBlocks(FetchSerialsAsync);
+        _state = new SharedCallerState(FetchSerialsAsync);
         _slots = new AttemptSlots(Settings);
     }
 
@@ -76,7 +76,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
             if (inDoubt.Request is not { } request)
                 return await ExplainAsync(transaction, OutcomeOf(transaction, reply), cancellationToken).ConfigureAwait(false);
             var step = execution!.OnOutcome(Clock.Now, transaction, reply);
-            return OutcomeOf(request, await LookUpAsync(request, execution, step, cancellationToken).ConfigureAwait(false)) ?? inDoubt;
+            return OutcomeOf(request, await InquireAsync(request, execution, step, cancellationToken).ConfigureAwait(false)) ?? inDoubt;
         }
         catch (ConsensusUnavailableException)
         {
@@ -119,16 +119,22 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
     private async ValueTask<TransactionOutcome> ExplainAsync(Transaction transaction, TransactionOutcome outcome, CancellationToken stop)
     {
         if (outcome is not Aborted { Kind: AbortKind.Timeout }
-            || await NonParticipants.FindAsync(_consensus, transaction, stop).ConfigureAwait(false) is not [_, ..] found)
+            || await FindNonParticipantsAsync(transaction, stop).ConfigureAwait(false) is not [var found, ..])
             return outcome;
+        return Aborted.Of(Abort.OfNonParticipant(transaction, found), transaction.Participants);
+    }
+
+    private async Task<string[]> FindNonParticipantsAsync(Transaction transaction, CancellationToken stop)
+    {
+        var found = await NonParticipants.FindAsync(_consensus, transaction, stop).ConfigureAwait(false);
+        if (found.Length == 0)
+            return found;
 
         // Otherwise the coordinator would repeat the abort to them without end. The outcome does not depend on its answer.
         Task told = _requests.AskAsync(To(transaction.Coordinator),
             (client, number) => new Ask(client, number, transaction) { NonParticipants = found }, _requests.Settings.RequestTimeout, stop);
         await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var reason = $"The actor {found[0]} is not a participant. Derive it from TransactionalActor or ParticipantActor. "
-            + "If it only forwards to a participant, enlist that one, or start it with ParticipantActor.Supervised.";
-        return Aborted.Of(new Abort(AbortCause.Failed, transaction.Participants.IndexOf(found[0]), reason), transaction.Participants);
+        return found;
     }
 
     private async Task<TransactionOutcome> AskToRunAsync(Transaction transaction, IReadOnlyList<Operation> operations,

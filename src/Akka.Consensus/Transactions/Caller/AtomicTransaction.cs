@@ -14,6 +14,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     private const int MostAcceptors = 9;
 
     private readonly List<(string Participant, Operation Operation)> _parts = [];
+    private string? _loss;
     private bool _isBegun;
     private bool _isRepeatable;
 
@@ -73,24 +74,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (_parts.Sum(p => p.Operation.Size) + written.Size > Run.MaxBytes)
             throw new ArgumentException($"The operations of a transaction may take at most {Run.MaxBytes} bytes together. "
                 + "They are sent in one message.", nameof(operation));
-        if (FindLoss(operation, written) is { } loss)
-            throw new ArgumentException(loss, nameof(operation));
-        _parts.Add((name, written));
-    }
-
-    private string? FindLoss(object operation, Operation written)
-    {
-        object readBack;
-        try
-        {
-            readBack = Operations.Read(system, written);
-        }
-        catch (Exception)
-        {
-            return null; // a participant that cannot read it either votes no, and gives the reason
-        }
-
-        return Operations.FindLoss(operation, readBack, ObjectComparison.Scope.Operation);
+        _parts.Add((name, OperationChecks.Of(system).Inspect(operation, written, out var loss)));
+        _loss ??= loss;
     }
 
     public async Task<TransactionOutcome> CommitAsync(TimeSpan timeout, CancellationToken cancellationToken = default)
@@ -120,6 +105,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     {
         ArgumentOutOfRangeException.ThrowIfEqual(timeout, TimeSpan.Zero);
         var (limit, request) = (Durations.Wait(timeout, nameof(timeout)) ?? TimeSpan.MaxValue, CreateRequest());
+        if (_loss is not null)
+            throw new ArgumentException(_loss);
         if (!_isRepeatable)
             RequireOpen();
         (_isBegun, _isRepeatable) = (true, request.Tag.IsRepeatable);
@@ -145,8 +132,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (options.Protocol is not (CommitProtocol.TwoPhase or CommitProtocol.PaxosCommit))
             throw new NotSupportedException($"The protocol {options.Protocol} supports only CommitAsync. Use PaxosCommit or TwoPhase.");
         RequireParticipant();
-        return new CallerRequest(id, commit.Tags.Create(options.Id, _parts), [.. _parts.Select(p => p.Participant)],
-            [.. _parts.Select(p => p.Operation)], options);
+        var tag = commit.NewTag(id.Value, RequestTags.DigestOf(_parts, options.Fingerprint), isRepeatable: options.Id is not null);
+        return new CallerRequest(id, tag, [.. _parts.Select(p => p.Participant)], [.. _parts.Select(p => p.Operation)], options);
     }
 
     private void RequireParticipant()
@@ -163,6 +150,6 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     private void RequireOpen()
     {
         if (_isBegun)
-            throw new InvalidOperationException($"Transaction {id} was committed already. Begin another one.");
+            throw new InvalidOperationException($"Transaction {id} has already run. Begin another one.");
     }
 }

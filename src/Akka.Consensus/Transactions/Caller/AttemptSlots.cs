@@ -51,7 +51,7 @@ internal sealed class AttemptSlots(CommitSettings settings)
         }
 
         // Attempts that wait for a transaction in doubt must not keep out those on other keys.
-        slot.Expiry = new Timer(_ => slot.Release(), null, 20 * settings.RetryInterval, Timeout.InfiniteTimeSpan);
+        slot.Expiry = new Timer(_ => slot.Release(), null, settings.SlotLifetime, Timeout.InfiniteTimeSpan);
         return (slot, null);
     }
 

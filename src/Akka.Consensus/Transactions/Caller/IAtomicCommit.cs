@@ -20,6 +20,12 @@ public sealed record TransactionOptions
     /// takes effect once for each id. <see cref="IAtomicTransaction.CommitAsync"/> needs a new id each time.
     /// </summary>
     public string? Id { get; init; }
+
+    /// <summary>
+    /// What a repeat with the same <see cref="Id"/> must match, besides its participants, such as the body of the HTTP request. Set it if
+    /// the operations can differ between calls: by a time, a price, or a new release. Null to compare the operations' bytes.
+    /// </summary>
+    public string? Fingerprint { get; init; }
 }
 
 /// <summary>
@@ -77,8 +83,7 @@ public interface IAtomicTransaction
     /// <param name="operation">The operation for this participant: up to 64 KiB when serialized.</param>
     /// <exception cref="InvalidOperationException">The commit has begun, the participant is already enlisted, or the maximum number of
     /// participants is reached.</exception>
-    /// <exception cref="ArgumentException">The operation is too large or changes in serialization, or others cannot reach the
-    /// participant.</exception>
+    /// <exception cref="ArgumentException">The operation is too large, or others cannot reach the participant.</exception>
     void Enlist(IActorRef participant, object operation);
 
     /// <summary>Adds a sharded entity, which may move, passivate or crash at any time. All its nodes must share one journal.</summary>
@@ -86,7 +91,7 @@ public interface IAtomicTransaction
     /// <param name="entityId">The entity's id.</param>
     /// <param name="operation">The operation for this entity: up to 64 KiB when serialized.</param>
     /// <exception cref="InvalidOperationException">As for <see cref="Enlist"/>.</exception>
-    /// <exception cref="ArgumentException">The operation is too large or changes in serialization, or the region does not route a
+    /// <exception cref="ArgumentException">The operation is too large, or the region does not route a
     /// <c>ShardingEnvelope</c> by its entity id.</exception>
     void EnlistEntity(IActorRef region, string entityId, object operation) =>
         throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistEntity)}.");
@@ -107,7 +112,8 @@ public interface IAtomicTransaction
     /// <param name="timeout">How long to try; infinite for no limit. Zero is not allowed. The answer may take a few seconds longer.</param>
     /// <param name="cancellationToken">Stops waiting. The transaction may still be committed: repeat it to learn its outcome.</param>
     /// <exception cref="TransactionIdReusedException">A participant remembers the id with other operations.</exception>
-    /// <exception cref="ArgumentException">There are fewer voters than the options require; or the timeout is not positive.</exception>
+    /// <exception cref="ArgumentException">An operation loses data in serialization, there are fewer voters than the options require, or
+    /// the timeout is not positive.</exception>
     /// <exception cref="ConsensusUnavailableException">No voter has responded in time. This call has had no effect.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress. This call has had no effect.</exception>
     /// <exception cref="InvalidOperationException">The transaction has no participant, or has no id and was run before.</exception>
@@ -137,7 +143,7 @@ public interface IAtomicTransaction
     /// <exception cref="ArgumentException">There are fewer voters than the options require; or the timeout is zero or negative. Nothing was
     /// done.</exception>
     /// <exception cref="ConsensusUnavailableException">No voter is known, or none answers. Nothing was done.</exception>
-    /// <exception cref="InvalidOperationException">The transaction was committed before, has no participant, or has the id of another
+    /// <exception cref="InvalidOperationException">The transaction has already run, has no participant, or has the id of another
     /// one.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress. Nothing was done.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated. Nothing was done.</exception>

@@ -24,7 +24,7 @@ internal static class NonParticipants
         {
             try
             {
-                var answer = await relay.Ask(query, 2 * consensus.Settings.Commit.RetryInterval, stop).ConfigureAwait(false);
+                var answer = await relay.Ask(query, consensus.Settings.Commit.ResponseTimeout, stop).ConfigureAwait(false);
                 return answer is Packet { Message: TransactionList list } ? list.NonParticipants : [];
             }
             catch (Exception unanswered) when (unanswered is AskTimeoutException or OperationCanceledException)

@@ -1,5 +1,24 @@
+using Akka.Consensus.Core.AtomicCommit;
+
 namespace Akka.Consensus.Transactions;
 
-/// <summary>A participant remembers the transaction's id with other participants or operations. Nothing was done.</summary>
-/// <param name="message">Names the id.</param>
-public sealed class TransactionIdReusedException(string message) : InvalidOperationException(message);
+/// <summary>
+/// A participant remembers the transaction's id with other participants or operations. This call had no effect, but the first call with
+/// the id may have been committed: see <see cref="FirstOutcome"/>.
+/// </summary>
+/// <param name="message">Names the id and the first outcome.</param>
+public sealed class TransactionIdReusedException(string message) : InvalidOperationException(message)
+{
+    /// <summary>The commit or the refusal of the first call. Results are at the participants' positions in this call.</summary>
+    public TransactionOutcome? FirstOutcome { get; init; }
+
+    internal static TransactionIdReusedException Of(TransactionId id, TransactionOutcome first)
+    {
+        var (outcome, advice) = first is Aborted refusal
+            ? ($"refused ({refusal.Reason})", "To try again, use a new id.")
+            : ("committed", "If this is the same request, it is complete: do not send it with a new id.");
+        var text = $"A transaction with the id {id} was already {outcome}, with other participants or operations. This call changed "
+            + $"nothing. {advice} Set TransactionOptions.Fingerprint if the operations of one request can differ between calls.";
+        return new TransactionIdReusedException(text) { FirstOutcome = first };
+    }
+}

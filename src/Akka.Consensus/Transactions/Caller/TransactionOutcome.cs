@@ -41,7 +41,10 @@ public sealed record Committed : TransactionOutcome
     public override int GetHashCode() => 0;
 }
 
-/// <summary>The transaction is aborted: no participant applies its operation.</summary>
+/// <summary>
+/// The transaction is aborted: no participant applies its operation. That includes earlier calls with the same id that have ended, unless
+/// the kind is <see cref="AbortKind.Overloaded"/>.
+/// </summary>
 /// <param name="Reason">Why: the reason that a participant gave, or which participant did not answer.</param>
 public sealed record Aborted(string Reason) : TransactionOutcome
 {
@@ -93,15 +96,15 @@ public sealed record Aborted(string Reason) : TransactionOutcome
 public sealed record Forgotten(TransactionId Id) : TransactionOutcome;
 
 /// <summary>
-/// The transaction is decided, or will be, but no answer arrived in time. Ask again with <see cref="IAtomicCommit.ResolveAsync"/>, or
-/// repeat <see cref="IAtomicTransaction.ExecuteAsync"/> with the same id.
+/// The transaction is decided, or will be, but no answer arrived in time. Ask again with <see cref="IAtomicCommit.ResolveAsync"/>. After
+/// <see cref="IAtomicTransaction.ExecuteAsync"/>, and only then, you can also repeat the call with <see cref="Id"/> as its id.
 /// </summary>
 public sealed record InDoubt : TransactionOutcome
 {
     internal InDoubt(Transaction transaction, CallerRequest? request = null) => (Transaction, Request) = (transaction, request);
 
     /// <summary>The transaction.</summary>
-    public TransactionId Id => Request is { Tag.IsRepeatable: true } ? Request.Id : Transaction.Id;
+    public TransactionId Id => Request?.Id ?? Transaction.Id;
 
     internal Transaction Transaction { get; }
 

@@ -45,14 +45,14 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     }
 
     // The field behind a property is named <Property>k__BackingField.
-    private static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
+    public static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
 
     private static FieldInfo[] FieldsOf((ObjectShape Shape, Scope Scope) key) =>
         Array.FindAll(key.Shape.ContentFields, field => !Skips(field, key.Scope));
 
     private static bool IsLazy(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Lazy<>);
 
-    private static bool Skips(FieldInfo field, Scope scope)
+    public static bool Skips(FieldInfo field, Scope scope)
     {
         if (scope != Scope.All && (IsLazy(field.FieldType) || field.IsDefined(typeof(NonSerializedAttribute))))
             return true;

@@ -12,16 +12,12 @@ namespace Akka.Consensus.Simulation.Transactions.Requests;
 /// </summary>
 internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRole
 {
-    private static readonly TimeSpan BlockLifetime = TimeSpan.FromSeconds(1);
-
     private readonly RequestClient _requests = new(new ClientSettings { RetryInterval = shop.Bank.Plan.ClientRetryInterval });
-    private readonly Dictionary<long, Action<IReply?>> _continuations = [];
+    private readonly SortedDictionary<long, (Call Call, Action<IReply?> Then)> _continuations = [];
     private readonly PriorityQueue<Action, TimeSpan> _delayed = new();
     private readonly Effects _effects = new();
-    private SerialTaken? _block;
-    private TimeSpan _blockExpiresAt;
+    private readonly CallerState _state = new();
     private TimeSpan _now;
-    private long _timestamp;
 
     public List<Call> Pending { get; } = [];
 
@@ -31,15 +27,26 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
 
     public void Begin(TimeSpan now, Call call, Effects effects)
     {
-        (_now, _timestamp) = (now, Math.Max(_timestamp + 1, now.Ticks));
+        _now = now;
         Pending.Add(call);
-        var tag = new RequestTag(call.Request.Key, call.Request.Digest, _timestamp, call.Request.IsRepeatable);
+        var tag = new RequestTag(call.Request.Key, call.Request.Digest, _state.NextTimestamp(now), call.Request.IsRepeatable);
         var execution = cores.NewExecution(tag, Deadline.After(now, call.Timeout), Settings);
         if (call.Kind == CallKind.Commit)
             Commit(call);
         else
             Do(call, execution, call.Kind == CallKind.Execute ? execution.Start() : execution.Find(now));
         Continue(now, effects);
+    }
+
+    /// <summary>Stops waiting. An attempt that was sent goes on.</summary>
+    public void Cancel(Call call)
+    {
+        Pending.Remove(call);
+        foreach (var (number, _) in _continuations.Where(waiting => waiting.Value.Call == call).ToList())
+        {
+            _continuations.Remove(number);
+            _requests.Cancel(number);
+        }
     }
 
     public void Recover(IEvent stored) => throw new InvariantException("a client stores nothing");
@@ -68,8 +75,8 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         {
             var effect = _effects.Items[i];
             var reply = (effect.Outcome as Replied)?.Reply;
-            if ((reply?.Number ?? (effect.Outcome as NotReplied)?.Number) is { } number && _continuations.Remove(number, out var then))
-                then(reply);
+            if ((reply?.Number ?? (effect.Outcome as NotReplied)?.Number) is { } number && _continuations.Remove(number, out var next))
+                next.Then(reply);
             else
                 effects.Add(effect);
         }
@@ -79,17 +86,24 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
 
     private void Do(Call call, Execution execution, Step step)
     {
+        if (!Pending.Contains(call))
+            return;
         switch (step)
         {
             case Step.Attempt { Delay.Ticks: > 0 } later:
                 _delayed.Enqueue(() => Do(call, execution, later with { Delay = TimeSpan.Zero }), _now + later.Delay);
                 break;
             case Step.Attempt next:
-                TakeSerial(taken => Run(call, taken, next, execution.Remaining(_now),
-                    reply => Do(call, execution, execution.OnOutcome(_now, call.Attempts[^1], reply))));
+                Place(call, attempt => Run(call, next.ToRun(self, 0, attempt, OperationsOf(call), execution.Remaining(_now)),
+                    execution.AnswerTimeout(_now), reply => Do(call, execution, execution.OnOutcome(_now, attempt, reply))));
+                break;
+            case Step.Diagnose(var attempt):
+                // Even a wrong diagnosis must not lead to a false outcome.
+                var isWrong = shop.Random.Percent(shop.Bank.Plan.Refusals);
+                Do(call, execution, execution.OnDiagnosis(_now, attempt, isWrong ? attempt.Participants[1..] : []));
                 break;
             case Step.Lookup lookup:
-                LookUp(call.Request, lookup, reports => Do(call, execution, execution.OnReceipts(_now, reports)));
+                LookUp(call, lookup, reports => Do(call, execution, execution.OnReceipts(_now, reports)));
                 break;
             default:
                 End(call, step);
@@ -97,12 +111,15 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         }
     }
 
-    private void Commit(Call call) => TakeSerial(taken => Run(call, taken, step: null, call.Timeout, reply => End(call, reply switch
-    {
-        Outcome { Decision: Decision.Commit } => new Step.Committed(new Dictionary<int, Operation?>()),
-        Outcome { Decision: Decision.Abort } abort => new Step.Aborted(Abort.Of(call.Attempts[0], abort)),
-        _ => new Step.InDoubt(),
-    })));
+    private static Operation[] OperationsOf(Call call) => [.. call.Request.Parts.Select(part => part.Access.ToOperation())];
+
+    private void Commit(Call call) => Place(call, attempt => Run(call, new Run(self, 0, attempt, OperationsOf(call), call.Timeout),
+        Deadline.After(call.Timeout, 2 * Settings.MaxAnswerDelay), reply => End(call, reply switch
+        {
+            Outcome { Decision: Decision.Commit } => new Step.Committed(new Dictionary<int, Operation?>()),
+            Outcome { Decision: Decision.Abort } abort => new Step.Aborted(Abort.Of(attempt, abort)),
+            _ => new Step.InDoubt(),
+        })));
 
     private void End(Call call, Step outcome)
     {
@@ -110,51 +127,41 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         shop.Oracles.Ended(call, outcome);
     }
 
-    private void TakeSerial(Action<SerialTaken> then)
+    private void Place(Call call, Action<Transaction> then)
     {
-        if (_block is { Following: >= 0 } block && _now < _blockExpiresAt)
+        if (_state.TakeSerial(_now) is not { } taken)
         {
-            _block = block with { Serial = block.Serial + 1, Following = block.Following - 1 };
-            then(block);
+            Ask(call, first: null, (_, number) => new TakeSerial(self, number, IsBlock: true), TimeSpan.MaxValue, reply =>
+            {
+                _state.Refill(_now, (SerialTaken)reply!);
+                Place(call, then);
+            });
             return;
         }
 
-        Ask(first: null, (_, number) => new TakeSerial(self, number, IsBlock: true), TimeSpan.MaxValue, reply =>
-        {
-            (_block, _blockExpiresAt) = ((SerialTaken)reply!, _now + BlockLifetime);
-            TakeSerial(then);
-        });
-    }
-
-    private void Run(Call call, SerialTaken taken, Step.Attempt? step, TimeSpan timeout, Action<IReply?> then)
-    {
         var (parts, nonce) = (call.Request.Parts, shop.NextNumber());
         var attempt = shop.Bank.NewTransaction($"r{call.Request.Key}.{nonce}", nonce, taken.Coordinator, parts.Select(p => p.Participant));
-        call.Attempts.Add(attempt = attempt with { Serial = taken.Serial });
-        var run = new Run(self, 0, attempt, [.. parts.Select(p => p.Access.ToOperation())], timeout)
-        {
-            Request = step?.Request,
-            MaxSilence = step?.MaxSilence ?? TimeSpan.Zero,
-        };
-        Ask(taken.Coordinator, (node, number) => node == taken.Coordinator ? run with { Number = number } : new Ask(self, number, attempt),
-            Deadline.After(timeout, 2 * Settings.MaxAnswerDelay), reply =>
-            {
-                if (reply is Outcome outcome)
-                    shop.Bank.Group.Role(RoleAddress.Client(self)).Tell(new TransactionAnswer(run, outcome.Decision, outcome.Reason));
-                if (reply is Outcome { Details: [_, ..] details })
-                    _timestamp = Math.Max(_timestamp, details.Max(detail => detail.Timestamp));
-                else
-                    _block = null;
-                then(reply);
-            });
+        call.Attempts.Add(attempt with { Serial = taken.Serial });
+        then(call.Attempts[^1]);
     }
 
-    private void LookUp(Request request, Step.Lookup lookup, Action<ReceiptReport?[]> then)
+    private void Run(Call call, Run run, TimeSpan timeout, Action<IReply?> then) => Ask(call, run.Transaction.Coordinator,
+        (node, number) => node == run.Transaction.Coordinator ? run with { Number = number } : new Ask(self, number, run.Transaction),
+        timeout, reply =>
+        {
+            if (reply is Outcome outcome)
+                shop.Bank.Group.Role(RoleAddress.Client(self)).Tell(new TransactionAnswer(run, outcome.Decision, outcome.Reason));
+            _state.Observe(reply);
+            then(reply);
+        });
+
+    private void LookUp(Call call, Step.Lookup lookup, Action<ReceiptReport?[]> then)
     {
+        var request = call.Request;
         var (reports, missing) = (new ReceiptReport?[request.Parts.Count], request.Parts.Count);
         foreach (var (index, (name, _)) in request.Parts.Index())
         {
-            Ask(first: null, (_, number) => new GetReceipt(self, number, name, request.Key, lookup.IsFenced), lookup.Timeout, reply =>
+            Ask(call, first: null, (_, number) => lookup.ToQuestion(self, number, name), lookup.Timeout, reply =>
             {
                 reports[index] = reply as ReceiptReport;
                 if (--missing == 0)
@@ -163,11 +170,11 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         }
     }
 
-    private void Ask(NodeId? first, Func<NodeId, long, NumberedRequest> question, TimeSpan timeout, Action<IReply?> then)
+    private void Ask(Call call, NodeId? first, Func<NodeId, long, NumberedRequest> question, TimeSpan timeout, Action<IReply?> then)
     {
         var (number, nodes) = (shop.NextNumber(), shop.Bank.Plan.NodeIds);
         first ??= shop.Random.Pick(nodes);
-        _continuations.Add(number, then);
+        _continuations.Add(number, (call, then));
         _requests.Ask(_now, [.. nodes.OrderBy(node => node != first)
             .Select(node => new RequestTarget(new RoleAddress(Role.Coordinator, node.Value), question(node, number)))], timeout, _effects);
     }

@@ -12,9 +12,9 @@ internal static class RequestMutants
 
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        New("no wounds", Ends, (name, settings, isEntity) => new NoWounds(name, settings, isEntity)),
+        New("no wounds", Ends, (name, settings, isEntity) => new ParticipantRole(name, settings, isEntity) { Queue = new NoWounds() }),
         New("no wounds from a database", Ends, (name, settings, isEntity) =>
-            isEntity ? new ParticipantRole(name, settings, isEntity) : new NoWounds(name, settings, isEntity)),
+            new ParticipantRole(name, settings, isEntity) { Queue = isEntity ? new WaitQueue() : new NoWounds() }),
         New("older claims are passed", RequestOracles.OldestFirst, (name, settings, isEntity) =>
             new ParticipantRole(name, settings, isEntity) { Queue = new Passing() }),
         New("a retry loses its age", RequestOracles.OldestFirst, (name, settings, isEntity) =>
@@ -29,10 +29,13 @@ internal static class RequestMutants
                 kept => kept with { Branches = [.. kept.Branches.Select(branch => branch with { Request = null })] })),
         New("ids expire by count", RequestOracles.Once, (name, settings, isEntity) =>
             new ParticipantRole(name, settings, isEntity) { Receipts = new FewReceipts(settings) }),
-        New("attempts of one id run together", RequestOracles.Once, (name, settings, isEntity) => new Unaware(name, settings, isEntity)),
+        New("attempts of one id run together", RequestOracles.Once, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings, isEntity) { Attempts = new Unaware() }),
         New("a lookup overlooks an attempt in doubt", RequestOracles.TrueOutcome, (name, settings, isEntity) =>
-            new Unaware(name, settings, isEntity)),
+            new ParticipantRole(name, settings, isEntity) { Attempts = new Unaware() }),
         Storing("a lookup is not fenced", change => change is ParticipantStarted ? null : change),
+        New("an abort raises no barrier", RequestOracles.TrueOutcome,
+            new RequestCores { NewExecution = (request, deadline, settings) => new NoBarrier(request, deadline, settings) }),
         Storing("a result is not stored", change => change is Prepared prepared ? prepared with { Result = null } : change),
         Storing("a refusal's receipt is not stored", change => change is Refused refused ? refused with { Receipt = null } : change),
         New("the digest is ignored", RequestOracles.TrueOutcome,
@@ -46,25 +49,30 @@ internal static class RequestMutants
         New(bug, oracle, new RequestCores { NewParticipant = participant });
 
     private static Mutant Holding(string bug, Predicate<Participant> holds) =>
-        New(bug, RequestOracles.Serializable, (name, settings, isEntity) => new EarlyRelease(name, settings, isEntity, holds));
+        New(bug, RequestOracles.Serializable, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings, isEntity) { Queue = new EarlyRelease(holds) });
 
     private static Mutant Storing(string bug, Func<IEvent, IEvent?> stored) =>
         New(bug, RequestOracles.TrueOutcome, (name, settings, isEntity) => new LossyStore(name, settings, isEntity, stored));
 
-    private sealed class NoWounds(string name, CommitSettings settings, bool isEntity) : ParticipantRole(name, settings, isEntity)
+    private sealed class NoWounds : WaitQueue
     {
-        protected override bool Wounds(Participant waiter, Participant holder) => false;
+        public override bool Wounds(Participant waiter, Participant holder) => false;
     }
 
-    private sealed class Unaware(string name, CommitSettings settings, bool isEntity) : ParticipantRole(name, settings, isEntity)
+    private sealed class Unaware : ActiveAttempts
     {
-        protected override Participant? AttemptOf(UInt128 key) => null;
+        public override Participant? Of(UInt128 key) => null;
     }
 
-    private sealed class EarlyRelease(string name, CommitSettings settings, bool isEntity, Predicate<Participant> holds)
-        : ParticipantRole(name, settings, isEntity)
+    private sealed class EarlyRelease(Predicate<Participant> holds) : WaitQueue
     {
-        protected override bool HoldsKeys(Participant holder) => base.HoldsKeys(holder) && holds(holder);
+        public override bool HoldsKeys(Participant holder) => base.HoldsKeys(holder) && holds(holder);
+    }
+
+    private sealed class NoBarrier(RequestTag request, TimeSpan deadline, CommitSettings settings) : Execution(request, deadline, settings)
+    {
+        protected override Step.Lookup Lookup(TimeSpan now) => base.Lookup(now) with { BarrierSeed = null };
     }
 
     private sealed class Checkpointing(string name, CommitSettings settings, bool isEntity,

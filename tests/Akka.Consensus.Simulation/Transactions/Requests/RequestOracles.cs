@@ -19,6 +19,8 @@ internal sealed class RequestOracles(Bank bank) : Observer
     private readonly Dictionary<(RoleHost, TransactionId), UInt128> _keys = [];
     private readonly Dictionary<(RoleHost, UInt128), TransactionId> _outcomes = [];
     private readonly HashSet<Call> _afterCommit = [];
+    private readonly Dictionary<Call, Transaction[]> _earlierAttempts = [];
+    private readonly Dictionary<TransactionId, Call> _denied = [];
 
     public List<Call> Calls { get; } = [];
 
@@ -31,6 +33,7 @@ internal sealed class RequestOracles(Bank bank) : Observer
         Calls.Add(call);
         _byKey.TryAdd(call.Request.Key, []);
         _byKey[call.Request.Key].Add(call);
+        _earlierAttempts[call] = [.. CallsOf(call.Request).SelectMany(other => other.Attempts)];
         if (CommitsOf(call.Request).Any())
             _afterCommit.Add(call);
     }
@@ -44,6 +47,8 @@ internal sealed class RequestOracles(Bank bank) : Observer
             return;
         if ((FindError(call) ?? (FindAmnesia(call) is { } amnesia && !HasExpired(call.Request.Key) ? amnesia : null)) is { } error)
             World.Violate(TrueOutcome, $"{told}, but {error}");
+        foreach (var attempt in _earlierAttempts[call].Where(_ => DeniesEarlierAttempts(call)))
+            _denied[attempt.Id] = call;
         World.Probes.Hit(outcome switch
         {
             Step.Committed when _afterCommit.Contains(call) => RequestProbe.RepeatGotTheFirstResults,
@@ -66,6 +71,9 @@ internal sealed class RequestOracles(Bank bank) : Observer
 
     public override void BecameDurable(RoleHost role, IEvent change)
     {
+        if (change is BranchDecided { Decision: Decision.Commit } commit && _denied.TryGetValue(commit.Id, out var denier)
+            && !HasExpired(denier.Request.Key))
+            World.Violate(TrueOutcome, $"{denier} has reported an abort, but the earlier {commit.Id} commits");
         if (change is Prepared { Request: { } request } prepared)
             _keys[(role, prepared.Transaction.Id)] = request.Key;
         else if (change is BranchDecided { Decision: Decision.Commit } decided && _keys.TryGetValue((role, decided.Id), out var key))
@@ -110,6 +118,8 @@ internal sealed class RequestOracles(Bank bank) : Observer
         Step.Aborted { Abort.Cause: AbortCause.None or AbortCause.Conflict or AbortCause.Repeated } => "no caller must see that cause",
         Step.Aborted { Abort.Cause: AbortCause.Timeout } when !HasPassed(call.Start, call.Timeout) => "it has time left",
         Step.Mismatch when _byKey[call.Request.Key].TrueForAll(other => other.Request == call.Request) => "the id was not reused",
+        Step.Mismatch { First: Step.Committed } when !_byKey[call.Request.Key].Exists(other => other.Attempts.Exists(IsCommitted)) =>
+            "nothing with the id was committed",
         Step.InDoubt when !HasPassed(call.Start, call.Timeout) => "it has time left",
         _ => null,
     };
@@ -118,11 +128,15 @@ internal sealed class RequestOracles(Bank bank) : Observer
     {
         Step.Committed commit when call.IsUnlimited && commit.Results.Count < call.Request.Parts.Count => "a result is missing",
         Step.Committed when CallsOf(call.Request).Any(IsRefused) => "another call was refused",
-        Step.Aborted or Step.NotFound or Step.Mismatch when _afterCommit.Contains(call) => "it was committed before the call",
+        _ when DeniesEarlierAttempts(call) && _earlierAttempts[call].Any(IsCommitted) => "an earlier attempt has committed",
+        Step.NotFound when _afterCommit.Contains(call) => "it was committed before the call",
         Step.NotFound when CallsOf(call.Request).Any(other => IsRefused(other) && other.End < call.Start) => "it was refused before",
         Step.Forgotten when !bank.ExceedsOutcomes() => "nothing may be forgotten yet",
         _ => null,
     };
+
+    private static bool DeniesEarlierAttempts(Call call) =>
+        call.Outcome is Step.Mismatch or Step.Aborted { Abort.Cause: not AbortCause.Overloaded };
 
     private static bool IsRefused(Call call) => call.Outcome is Step.Aborted { Abort.Cause: AbortCause.Refused };
 

@@ -24,6 +24,9 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
     /// <summary>The percentage of writes that conflict with undecided writes of other keys.</summary>
     public int Interference { get; init; }
 
+    /// <summary>The percentage of new calls that cancel a running call with an id, and repeat it.</summary>
+    public int Cancellations { get; init; }
+
     public bool HasMoves { get; init; }
 
     public static RequestsPlan Draw(Prng random)
@@ -56,6 +59,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             PlainCommits = random.Pick([0, 0, 20]),
             Interference = random.Pick([0, 0, 30]),
             HasMoves = random.Percent(50),
+            Cancellations = random.Pick([0, 10, 30]),
         };
     }
 
@@ -65,6 +69,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
         $"{Commit.Protocol}: {Commit.Nodes} nodes, {Commit.Clients} clients, {Commit.Participants} participants with {Keys} keys each; "
             + $"{Databases} are databases{(HasMoves ? ", and the others move" : "")}",
         $"{Repeats} % repeats, {Commit.Reuses} % reused ids, {PlainCommits} % plain commits, {Interference} % of writes interfere",
+        $"{Cancellations} % of the calls replace a cancelled one",
         $"{Commit.Settings.MaxQueued} may wait; ids stay for {Commit.Settings.IdRetention} in {Commit.Settings.MaxReceiptBytes} bytes; "
             + $"{Commit.Settings.MaxOutcomes} outcomes are remembered",
     ];

@@ -93,6 +93,14 @@ internal sealed class RequestsRun
 
     private void Submit(RoleHost client)
     {
+        if (!World.Faults.IsOver && Random.Percent(_plan.Cancellations)
+            && (client.Core as Caller)?.Pending.FindLast(call => call.Request.IsRepeatable) is { } running
+            && client.Call<Caller>((caller, _, _) => caller.Cancel(running)))
+        {
+            _shop.Begin(Random.Pick(_shop.Clients), new Call(running.Request, CallKind.Execute, Commit.Timeout / Random.Pick([1, 20])));
+            return;
+        }
+
         if (client.Core is not Caller { Pending.Count: < MaxPending })
             return;
         var timeout = Random.Pick([Commit.Timeout, TimeSpan.MaxValue]);

@@ -1,0 +1,73 @@
+namespace Akka.Consensus.Core.AtomicCommit;
+
+/// <summary>What one participant remembers of transactions: its open branches, and recent outcomes. Not thread-safe.</summary>
+internal sealed class BranchTable
+{
+    private readonly SortedDictionary<TransactionId, Participant> _open = [];
+    private readonly ForgottenSerials _forgotten = new();
+    private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
+    private readonly RecentOutcomes<TransactionId, LeftReadOnly> _left;
+
+    public BranchTable(int maxOutcomes)
+    {
+        _ended = new RecentOutcomes<TransactionId, TransactionResult>(maxOutcomes, _forgotten);
+        _left = new RecentOutcomes<TransactionId, LeftReadOnly>(maxOutcomes, _forgotten);
+    }
+
+    public IReadOnlyCollection<Participant> Open => _open.Values;
+
+    public int OutcomeCount => _ended.Count + _left.Count;
+
+    public Participant? Find(TransactionId id) => _open.GetValueOrDefault(id);
+
+    /// <summary>The branch of this transaction, and not of another one with its id.</summary>
+    public Participant? BranchOf(Transaction transaction) =>
+        Find(transaction.Id) is { } branch && branch.Transaction.Nonce == transaction.Nonce ? branch : null;
+
+    public TransactionResult? OutcomeOf(Transaction transaction) => _ended.Find(transaction.Id, transaction.Nonce);
+
+    public bool HasLeft(Transaction transaction) => _left.Find(transaction.Id, transaction.Nonce) is not null;
+
+    public bool MayHaveForgotten(Transaction transaction) => _forgotten.MayInclude(transaction.SerialNumber);
+
+    /// <summary>
+    /// Whether a message's transaction differs from the stored one with the same id and nonce. A message itself lists the transaction's
+    /// participants and acceptors, so a forger could add himself or other acceptors.
+    /// </summary>
+    public bool IsForged(IMessage message) =>
+        message is ITransactionMessage { Transaction: var transaction } && BranchOf(transaction) is { } branch
+        && !branch.Transaction.Equals(transaction);
+
+    /// <summary>Whether a transaction with this id is known here. A new one with the same id is refused.</summary>
+    public bool IsIdInUse(TransactionId id) => Find(id) is not null || _ended.Find(id) is not null || _left.Find(id) is not null;
+
+    /// <summary>Whether the participant has not voted. Then nothing is stored that would survive a crash.</summary>
+    public bool IsVoting(TransactionId id) => Find(id) is { State: BranchState.Voting };
+
+    public void Add(Participant branch) => _open.Add(branch.Transaction.Id, branch);
+
+    public void Add(TransactionResult outcome) => _ended.Add(outcome);
+
+    public void Add(LeftReadOnly left) => _left.Add(left);
+
+    public void Remove(TransactionId id) => _open.Remove(id);
+
+    /// <summary>Transactions without a vote are not part of it.</summary>
+    public ParticipantCheckpoint CreateCheckpoint() => new(
+        [.. Open.Where(b => b.State != BranchState.Voting)
+            .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly, b.Request, b.Detail?.Result))],
+        [.. _ended.Items], [.. _left.Items], _forgotten.Items);
+
+    /// <summary>Replaces the outcomes by those of a checkpoint, and removes all branches.</summary>
+    public void RestoreOutcomes(ParticipantCheckpoint kept)
+    {
+        _open.Clear();
+        _ended.Clear();
+        _left.Clear();
+        _forgotten.Restore(kept.Forgotten);
+        foreach (var outcome in kept.Ended)
+            _ended.Add(outcome);
+        foreach (var left in kept.Left)
+            _left.Add(left);
+    }
+}

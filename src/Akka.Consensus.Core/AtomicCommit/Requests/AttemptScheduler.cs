@@ -1,0 +1,191 @@
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus.Core.AtomicCommit.Requests;
+
+/// <summary>Decides when each attempt at one participant reaches the application, and breaks deadlocks. Not thread-safe.</summary>
+/// <remarks>
+/// Wound-wait (Rosenkrantz, Stearns, Lewis, "System Level Concurrency Control for Distributed Database Systems", TODS 1978).
+/// Every cycle of waiting attempts has an older one that waits for a younger one, which lacks a vote somewhere. The wound turns that vote
+/// into a no. A participant may always vote no, so a wound is safe at any time. Nothing wounds the oldest request, so it completes.
+/// </remarks>
+internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory history, CommitSettings settings, bool isOneJournal)
+{
+    /// <summary>Behind so many, the coordinator would probably repeat its messages. One notice costs less.</summary>
+    public const int LongQueue = 16;
+
+    private TimeSpan _woundAt = TimeSpan.MinValue;
+    private bool _mayAdmit;
+
+    private WaitQueue Queue => role.Queue;
+
+    /// <summary>
+    /// Whether the application may use these keys for a vote that it casts now. If not, it must not vote: an attempt waits and is prepared
+    /// again later, and any other transaction is refused. A key is free as soon as its holder is decided, because the next vote follows
+    /// that decision in the journal. So the application's state must include the decisions that are not yet durable.
+    /// </summary>
+    public bool TryAcquire(TimeSpan now, TransactionId id, IReadOnlyList<string> keys, bool isWrite, Effects effects)
+    {
+        if (role.Find(id) is not { State: BranchState.Voting } branch)
+            return false;
+        var claim = branch.Claim ?? new Claim(branch);
+        (claim.Keys, claim.IsWrite) = (keys, claim.IsWrite || isWrite);
+        if (branch.Request is null)
+        {
+            var conflict = role.Keys.DescribeConflict(keys, mayShare: !isWrite)
+                ?? (Queue.FindAhead(claim) is { } ahead ? $"transaction {ahead.Branch.Transaction.Id} waits for the same keys" : null);
+            if (conflict is not null)
+                role.Reject(now, id, AbortCause.Conflict, conflict, effects);
+            return conflict is null;
+        }
+
+        if (!MustWait(claim))
+            return true;
+        Wait(now, claim, effects);
+        Admit(now, effects);
+        return false;
+    }
+
+    /// <summary>The operation conflicts with undecided ones on other keys. An attempt waits for all of them.</summary>
+    public void AwaitOthers(TimeSpan now, TransactionId id, string reason, Effects effects)
+    {
+        if (role.Find(id)?.Claim is not { IsAlone: false } claim)
+        {
+            role.Reject(now, id, AbortCause.Conflict, reason, effects);
+            return;
+        }
+
+        claim.IsAlone = true;
+        Wait(now, claim, effects);
+        Admit(now, effects);
+    }
+
+    /// <summary>Something has ended for which attempts may have waited. <see cref="Admit"/> must follow.</summary>
+    public void Unblock() => _mayAdmit = true;
+
+    public void Enqueue(TimeSpan now, Participant branch, Effects effects)
+    {
+        var claim = Queue.Add(branch);
+        if (Queue.Claims.Count > LongQueue)
+            effects.Send(new RoleAddress(Role.Coordinator, branch.Transaction.Coordinator.Value), new Preparing(branch.Transaction));
+
+        // A resource with locks of its own grants them in any order, so the retry could lose again.
+        claim.IsAlone = !isOneJournal && branch.Request!.HadConflict;
+        if (MustWait(claim))
+            Wait(now, claim, effects);
+        else
+            Run(now, claim, effects);
+    }
+
+    private bool MustWait(Claim claim) => HoldersFor(claim).Any() || Queue.FindAhead(claim) is not null;
+
+    private IEnumerable<Participant> HoldersFor(Claim claim)
+    {
+        if (claim.Branch.Request is { } request && role.Attempts.Of(request.Key) is { } attempt && attempt != claim.Branch)
+            yield return attempt;
+        if (claim.IsAlone)
+        {
+            foreach (var other in role.Branches.Where(b => b != claim.Branch && (b.IsInDoubt || b.IsPreparing)))
+                yield return other;
+        }
+
+        foreach (var key in claim.Keys)
+        {
+            foreach (var id in role.Keys.HoldersOf(key, mayShare: !claim.IsWrite))
+            {
+                if (role.Find(id) is { } holder && Queue.HoldsKeys(holder))
+                    yield return holder;
+            }
+        }
+    }
+
+    private void Wait(TimeSpan now, Claim claim, Effects effects)
+    {
+        claim.IsRunning = false;
+        if (Queue.Claims.Count > settings.MaxQueued)
+        {
+            role.VoteNo(now, claim.Branch, AbortCause.Overloaded, $"{settings.MaxQueued} transactions are waiting for this participant. "
+                + "Try again later, or raise akka.consensus.transactions.max-waiting.", effects);
+        }
+        else if (now >= _woundAt && HoldersFor(claim).Any(holder => Queue.Wounds(claim.Branch, holder)))
+        {
+            _woundAt = now + settings.WoundDelay;
+            effects.Remind(settings.WoundDelay, new WoundsDue());
+        }
+    }
+
+    /// <summary>Starts the attempts that need not wait any longer. With keys it starts only one, which may block the next.</summary>
+    public void Admit(TimeSpan now, Effects effects)
+    {
+        for (var i = 0; _mayAdmit && i < Queue.Claims.Count; i++)
+        {
+            var claim = Queue.Claims[i];
+            if (!claim.IsRunning && !MustWait(claim))
+                Run(now, claim, effects);
+            if (claim.Branch.Claim is null)
+                i = -1; // it was refused, and an older attempt may have waited for its id
+            else if (claim.IsRunning && isOneJournal)
+                return;
+        }
+
+        _mayAdmit = false;
+    }
+
+    public void SendWounds(TimeSpan now, Effects effects)
+    {
+        var victims = Queue.Claims.Where(claim => !claim.IsRunning)
+            .SelectMany(claim => HoldersFor(claim).Where(holder => Queue.Wounds(claim.Branch, holder))).ToList();
+
+        // It is not known for whom an operation waits inside a database.
+        if (role.Branches.Where(b => IsStalled(now, b)).ToList() is [_, ..] stalled)
+        {
+            var oldest = stalled.Aggregate((one, other) => Queue.IsOlder(one, other) ? one : other);
+            victims.AddRange(role.Branches.Where(holder => holder.IsInDoubt && Queue.Wounds(oldest, holder)));
+        }
+
+        foreach (var victim in victims.Distinct())
+        {
+            foreach (var peer in victim.Transaction.Participants.Where(p => p != victim.Name))
+                effects.Send(new RoleAddress(Role.Participant, peer), new Wound(victim.Transaction));
+            OnWound(now, victim, effects);
+        }
+    }
+
+    private bool IsStalled(TimeSpan now, Participant branch) => branch.IsPreparing && now - branch.Since >= settings.StallTime;
+
+    public void OnWound(TimeSpan now, Participant? branch, Effects effects)
+    {
+        if (branch?.Claim is not { } claim || (claim.IsRunning && !IsStalled(now, branch)))
+            return;
+        role.VoteNo(now, branch, AbortCause.Conflict, "an older transaction was waiting for it", effects);
+        if (claim.IsRunning)
+            role.Undo(now, branch, wasPreparing: true, effects);
+    }
+
+    public void Tick(TimeSpan now, Effects effects)
+    {
+        role.Attempts.Expire(now);
+        _mayAdmit |= !isOneJournal;
+
+        // One transaction that stays in doubt must not block a whole database.
+        foreach (var claim in Queue.Claims.Where(c => c.IsAlone && !isOneJournal && now - c.Branch.Since >= settings.SuspicionTimeout))
+            claim.IsAlone = false;
+        if (Queue.Claims.Count > 0 || !isOneJournal)
+            SendWounds(now, effects);
+        Admit(now, effects);
+    }
+
+    private void Run(TimeSpan now, Claim claim, Effects effects)
+    {
+        var branch = claim.Branch;
+        if (history.FindObjection(now, branch.Request!) is var (cause, reason, barrier))
+        {
+            role.VoteNo(now, branch, cause, reason, effects, barrier);
+            return;
+        }
+
+        Invariant.Require((role.Attempts.Of(branch.Request!.Key) ?? branch) == branch, "a request has one active attempt");
+        role.Attempts.Add(branch);
+        claim.IsRunning = true;
+        effects.Tell(new PrepareBranch(branch.Transaction, branch.Operation));
+    }
+}

@@ -1,0 +1,150 @@
+using System.Buffers.Binary;
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>
+/// Counts for each member of an object graph how many values differ from the member's default. Unlike a comparison of values or bytes, it
+/// is not affected by rounding, by the type of a collection, or by a new member that nobody uses yet.
+/// </summary>
+internal sealed class MemberUsage
+{
+    private static readonly ConcurrentDictionary<Type, Member[]> Members = [];
+
+    // A member is identified by its own name and that of its parent, because types may be renamed.
+    private readonly Dictionary<(string Parent, string Name), int> _uses = [];
+
+    /// <param name="root">The operation.</param>
+    /// <param name="fillsCaches">Whether to read all properties first, so that an empty cache does not look like dropped data.</param>
+    public MemberUsage(object? root, bool fillsCaches = false)
+    {
+        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var pending = new Stack<(object? Value, (string Parent, string Name) Path, bool IsUsed)>([(root, ("", ""), true)]);
+        while (pending.TryPop(out var next))
+        {
+            var (value, path, isUsed) = next;
+            _uses[path] = _uses.GetValueOrDefault(path) + (isUsed ? 1 : 0);
+            if (value is null or string || value.GetType().IsPrimitive || !seen.Add(value))
+                continue;
+            foreach (var item in ItemsOf(value) ?? Array.Empty<object>())
+                pending.Push((item, path, isUsed && !Equals(item, item is ValueType ? ZeroOf(item.GetType()) : null)));
+            var members = Members.GetOrAdd(value.GetType(), MembersOf);
+            if (fillsCaches && members.Length > 0)
+                FillCaches(value);
+            foreach (var member in members)
+            {
+                var part = member.Field.GetValue(value);
+                pending.Push((part, (path.Name, member.Name), isUsed && !member.IsDefault(part)));
+            }
+        }
+    }
+
+    private IEnumerable<ushort> UsedHashes =>
+        _uses.Where(use => use.Value > 0 && use.Key.Name.Length > 0).Select(use => HashOf(use.Key)).Distinct();
+
+    /// <summary>Names a member that has fewer values in a copy; null if there is none.</summary>
+    public string? FindDroppedIn(MemberUsage copy) => _uses.Where(use => use.Value > copy._uses.GetValueOrDefault(use.Key))
+        .Select(use => use.Key.Name.Length > 0 ? $"{use.Key.Parent}.{use.Key.Name}".TrimStart('.') : "an element").FirstOrDefault();
+
+    /// <summary>The value of <see cref="Operation.Members"/>. It is stored, so it must be the same in all releases.</summary>
+    public Value? ToHashes()
+    {
+        var bytes = UsedHashes.Order().SelectMany(hash => new[] { (byte)hash, (byte)(hash >> 8) }).Take(Operation.MaxMemberBytes).ToArray();
+        return bytes.Length == 0 ? null : Value.Wrap(bytes);
+    }
+
+    /// <summary>Whether a member that the sender has used is missing here. If as many are in use, it was only renamed.</summary>
+    public bool Lacks(Value hashes)
+    {
+        var sent = Enumerable.Range(0, hashes.Length / sizeof(ushort))
+            .Select(i => BinaryPrimitives.ReadUInt16LittleEndian(hashes.Bytes.Span[(i * sizeof(ushort))..])).ToList();
+        return UsedHashes.Count() < sent.Count && sent.Except(_uses.Keys.Select(HashOf)).Any();
+    }
+
+    private static ushort HashOf((string Parent, string Name) path)
+    {
+        var hash = Fingerprint.Empty;
+        hash.Add(path.Name);
+        hash.Add(path.Parent);
+        return (ushort)(hash.Value >> 32);
+    }
+
+    private static IEnumerable? ItemsOf(object value) => value switch
+    {
+        byte[] bytes => bytes.Take(1),
+        IDictionary map => map.Keys.Cast<object?>().Concat(map.Values.Cast<object?>()),
+        ITuple tuple => Enumerable.Range(0, tuple.Length).Select(i => tuple[i]),
+
+        // A default ImmutableArray throws when it is enumerated.
+        ValueType and IEnumerable items when value.GetType().IsGenericType =>
+            value.Equals(ZeroOf(value.GetType())) ? Array.Empty<object>() : items,
+        IEnumerable items when ObjectShape.Of(value.GetType()).IsCollection => items,
+        _ => null,
+    };
+
+    // The fields of the runtime's and the serializers' own types change with their versions.
+    private static Member[] MembersOf(Type type)
+    {
+        var shape = ObjectShape.Of(type);
+        var isPair = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
+        var fields = shape.ContentFields.Where(field => isPair || !IsOfLibrary(field.DeclaringType!))
+            .Where(field => field.FieldType != typeof(Google.Protobuf.UnknownFieldSet))
+            .Where(field => !ObjectComparison.Skips(field, ObjectComparison.Scope.Operation)).ToList();
+        if (shape.IsOpaque || type.IsEnum || fields.Count == 0)
+            return [];
+
+        // A serializer leaves a missing member as the constructor has set it.
+        var constructor = type.GetConstructors().MinBy(candidate => candidate.GetParameters().Length);
+        var parameters = constructor?.GetParameters() ?? [];
+        var blank = TryGet(() => constructor?.Invoke([.. parameters.Select(p => p.HasDefaultValue ? Type.Missing : null)]));
+        return [.. fields.Select(field => new Member(field, blank is null ? DeclaredDefaultOf(field) : field.GetValue(blank)))];
+
+        object? DeclaredDefaultOf(FieldInfo field) => Array.Find(parameters, p => p.HasDefaultValue
+            && ObjectComparison.NameOf(field).Equals(p.Name, StringComparison.OrdinalIgnoreCase))?.DefaultValue ?? ZeroOf(field.FieldType);
+    }
+
+    private static bool IsOfLibrary(Type type) => type.Namespace?.Split('.')[0] is "System" or "Newtonsoft" or "Google";
+
+    private static object? ZeroOf(Type type) =>
+        type.IsValueType && Nullable.GetUnderlyingType(type) is null ? RuntimeHelpers.GetUninitializedObject(type) : null;
+
+    private static void FillCaches(object value)
+    {
+        foreach (var property in value.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public))
+            TryGet(() => property.GetValue(value));
+
+        // The generated hash code of a record caches nothing, and would overflow the stack in a cycle.
+        if (value.GetType().GetMethod(nameof(GetHashCode), Type.EmptyTypes)?.IsDefined(typeof(CompilerGeneratedAttribute)) == false)
+            TryGet(() => value.GetHashCode());
+    }
+
+    private static object? TryGet(Func<object?> applicationCode)
+    {
+        try
+        {
+            return applicationCode();
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Member(FieldInfo Field, object? Default)
+    {
+        public string Name { get; } = ObjectComparison.NameOf(Field);
+
+        public bool IsDefault(object? value) => IsEmpty(value) || IsEmpty(Default)
+            ? IsEmpty(value) && IsEmpty(Default)
+            : ObjectComparison.FindDifference(value, Default, ObjectComparison.Scope.Operation) is null;
+
+        // Many serializers do not tell null from empty.
+        private static bool IsEmpty(object? value) => value is null or "" || ItemsOf(value)?.Cast<object?>().Any() == false;
+    }
+}

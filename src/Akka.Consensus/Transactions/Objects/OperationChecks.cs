@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Finds data that an operation loses: in its serializer, or in a release whose type has fewer members. Thread-safe.</summary>
+internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
+{
+    private const string OptOut = "set akka.consensus.transactions.refuse-dropped-data = off";
+
+    private readonly ConcurrentDictionary<Type, bool> _warned = [];
+    private readonly bool _refuses = Consensus.Get(system).Settings.RefusesDroppedData;
+
+    public static OperationChecks Of(ActorSystem system) => SystemExtension<OperationChecks>.Of(system, s => new(s));
+
+    /// <summary>Like <see cref="FindLoss"/>, and returns the operation with the members that its readers must know.</summary>
+    public Operation Inspect(object operation, Operation written, out string? loss)
+    {
+        object readBack;
+        try
+        {
+            readBack = Operations.Read(system, written);
+        }
+        catch (Exception)
+        {
+            loss = null;
+            return written; // a participant that cannot read it either votes no, and gives the reason
+        }
+
+        var members = new MemberUsage(readBack).ToHashes();
+        loss = FindLoss(operation, readBack);
+        return written with { Members = members };
+    }
+
+    /// <summary>Warns once for each type that differs after serialization.</summary>
+    /// <returns>Why the value must be refused; null unless data was dropped.</returns>
+    public string? FindLoss(object value, object? readBack)
+    {
+        if (Operations.FindLoss(value, readBack, ObjectComparison.Scope.Operation) is not { } difference)
+            return null;
+        if (_warned.TryAdd(value.GetType(), true))
+            system.ConsensusLog().Warning("{0}", difference);
+        return _refuses && new MemberUsage(value).FindDroppedIn(new MemberUsage(readBack, fillsCaches: true)) is { } member
+            ? $"{value.GetType().Name} does not survive serialization: {member} is lost. Use a public property with a setter, mark a "
+                + $"cache with [NonSerialized], or {OptOut}."
+            : null;
+    }
+
+    /// <returns>A description if this release has read only a part of what the sender has written; otherwise null.</returns>
+    public string? FindUnknownMember(Operation written, object read)
+    {
+        if (!_refuses || written.Members is not { } used || !new MemberUsage(read).Lacks(used) || IsConverted(written, read))
+            return null;
+        return $"{read.GetType().Name} was written with a member that this release lacks. Complete the rollout. "
+            + $"If you have removed the member on purpose, {OptOut}.";
+    }
+
+    // A serializer that returns a type with another manifest has converted the operation on purpose.
+    private bool IsConverted(Operation written, object read) =>
+        Akka.Serialization.Serialization.ManifestFor(system.Serialization.FindSerializerFor(read), read) != written.Manifest;
+}
