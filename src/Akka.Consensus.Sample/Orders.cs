@@ -70,9 +70,10 @@ internal sealed class Orders(ActorSystem system, IRequiredActor<Ledger> ledgers)
                 _ => Problem(Status504GatewayTimeout, "The request has no answer yet. Repeat it with the same Idempotency-Key."),
             };
         }
-        catch (TransactionIdReusedException)
+        catch (TransactionIdReusedException reused)
         {
-            return Problem(Status422UnprocessableEntity, "This Idempotency-Key was used for another request. Choose a new one.");
+            var outcome = reused.FirstOutcome is Committed ? "committed" : "refused";
+            return Problem(Status422UnprocessableEntity, $"This Idempotency-Key was used for another request, which was {outcome}.");
         }
         catch (Exception failure) when (failure is ConsensusUnavailableException or ConsensusOverloadedException)
         {
