@@ -119,6 +119,7 @@ public sealed class ConsensusSettings
         RefusesDroppedData = config.GetSwitch("transactions.refuse-dropped-data", Section);
         TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");
+        CopiesMutableState = config.GetSwitch("transactions.copy-mutable-state", Section);
         Check();
     }
 
@@ -222,6 +223,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The number of events after which a transaction participant takes a snapshot.</summary>
     public int ParticipantSnapshotInterval { get; }
+
+    /// <summary>Whether transactional actors protect a mutable state against changes in place, unless they override that.</summary>
+    internal bool CopiesMutableState { get; }
 
     /// <summary>Nodes through which a process outside the voters' cluster connects to it; empty in a member of that cluster.</summary>
     public ImmutableArray<string> ContactPoints { get; }

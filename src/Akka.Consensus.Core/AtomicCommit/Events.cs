@@ -60,6 +60,9 @@ internal sealed record Prepared(Transaction Transaction, Operation Operation, bo
 {
     /// <summary>Stands for a <see cref="BranchForgotten"/> of each of these transactions.</summary>
     public IReadOnlyList<TransactionId> Forgotten { get; init; } = [];
+
+    /// <summary>The name under which the participant has voted; null in events of releases up to 0.6.</summary>
+    public string? Owner { get; init; }
 }
 
 /// <summary>In three-phase commit: a participant knows that all have voted yes.</summary>
@@ -121,7 +124,11 @@ internal sealed record Changed(Operation Operation) : IEvent;
 /// <param name="Request">The request, if the transaction is an attempt.</param>
 /// <param name="Result">The value that the attempt returns; null for none.</param>
 internal sealed record BranchSnapshot(Transaction Transaction, Operation Operation, BranchState State, Decision? Decision,
-    bool IsReadOnly = false, RequestTag? Request = null, Operation? Result = null);
+    bool IsReadOnly = false, RequestTag? Request = null, Operation? Result = null)
+{
+    /// <inheritdoc cref="Prepared.Owner"/>
+    public string? Owner { get; init; }
+}
 
 /// <summary>A checkpoint of a participant's state. Replaces all earlier events.</summary>
 /// <param name="Branches">The transactions in which it voted yes and that it must remember.</param>
@@ -139,4 +146,7 @@ internal sealed record ParticipantCheckpoint(IReadOnlyList<BranchSnapshot> Branc
 
     /// <summary>The barriers of recently aborted requests.</summary>
     public IReadOnlyList<RequestBarrier> Barriers { get; init; } = [];
+
+    /// <summary>The <see cref="Prepared.Owner"/> of the latest vote.</summary>
+    public string? Owner { get; init; }
 }

@@ -7,6 +7,9 @@ namespace Akka.Consensus.Actors;
 /// <summary>The problems of this process's participants. Each is logged once, because thousands of entities may share it.</summary>
 internal sealed class ParticipantProblems(ActorSystem system) : IExtension
 {
+    /// <summary>Members report problems as texts, and those of 0.6 use the same words.</summary>
+    public const string InMemoryJournal = "Participants of transactions store their votes in the in-memory journal";
+
     private const int MaxEntities = 1000;
     private const int MaxListed = 3;
     private const int MaxLength = 800;
@@ -16,7 +19,11 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     private readonly Lock _gate = new();
 
     /// <summary>The problems that degrade the health check.</summary>
-    public IEnumerable<string> Degrading => _degrades.Where(problem => problem.Value).Select(problem => problem.Key).Concat(OfEntities());
+    public IEnumerable<string> Degrading =>
+        _degrades.Where(problem => problem.Value).Select(problem => problem.Key).Concat(OfEntities()).OrderBy(IsNotice);
+
+    /// <summary>Whether a problem is usual in development, so that the group's status only warns of it.</summary>
+    public static bool IsNotice(string problem) => problem.Contains(InMemoryJournal, StringComparison.Ordinal);
 
     public static ParticipantProblems Of(ActorSystem system) => SystemExtension<ParticipantProblems>.Of(system, s => new(s));
 

@@ -18,11 +18,12 @@ internal sealed class ReportedProblems
 
     private readonly ConcurrentDictionary<string, Report> _reports = new();
 
-    /// <summary>The first problem of each member comes before the second of any.</summary>
+    /// <summary>The first problem of each member comes before the second of any, and notices come last.</summary>
     public IReadOnlyList<string> Recent => _reports.IsEmpty ? [] :
     [
         .. _reports.Values.Where(report => report.IsRecent).SelectMany(report => report.Problems.Index())
-            .OrderBy(problem => problem.Index).Select(problem => problem.Item).Take(MaxShown).Order(StringComparer.Ordinal),
+            .OrderBy(problem => (ParticipantProblems.IsNotice(problem.Item), problem.Index))
+            .Select(problem => problem.Item).Take(MaxShown).Order(StringComparer.Ordinal),
     ];
 
     /// <summary>Replaces the report of a process.</summary>

@@ -1,3 +1,4 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Locks;
@@ -34,7 +35,7 @@ internal static class Diagnosis
                 : $"{m.Id} is unreachable. Start it, or replace it if its disk is lost."),
             .. status.StateMachines.Where(m => m.Problem is not null).GroupBy(m => m.Problem!, m => m.Node)
                 .Select(nodes => $"On {string.Join(", ", nodes)}: {nodes.Key.TrimEnd('.')}."),
-            .. status.TransactionProblems,
+            .. status.TransactionProblems.Where(problem => !ParticipantProblems.IsNotice(problem)),
         ];
         return new GroupSummary(problems.Count == 0,
             $"Locks are served by {voters - sick.Count} of {Words.Count(voters, "voter")}. "
@@ -43,6 +44,9 @@ internal static class Diagnosis
     }
 
     public static IReadOnlyList<string> NoticesOf(GroupStatus status) =>
+        [.. BootstrapNotices(status), .. status.TransactionProblems.Where(ParticipantProblems.IsNotice)];
+
+    private static IReadOnlyList<string> BootstrapNotices(GroupStatus status) =>
         string.Join(", ", status.Members.Where(m => m.MayBootstrap).Select(m => NodeName.Of(new Core.NodeId(m.Id)))) is [_, ..] names
             ? [$"Bootstrapping is still allowed on {names}. Nodes that start with empty data directories could create a second group. "
                 + "Set akka.consensus.join = on (the option Join, or node --join) on every node, in a rolling restart."]

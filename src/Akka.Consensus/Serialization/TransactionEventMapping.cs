@@ -71,6 +71,7 @@ internal static class TransactionEventMapping
             RequestMapping.FromProto(stored.Prepared.Request), RequestMapping.FromProto(stored.Prepared.Result))
         {
             Forgotten = stored.Prepared.Forgotten.Select(id => new TransactionId(id)).ToArray(),
+            Owner = OwnerFrom(stored.Prepared.Owner),
         },
         Body.Refused => new Refused(new TransactionId(stored.Refused.Id), (long)stored.Refused.Nonce, FromProto(stored.Refused.Serial),
             stored.Refused.Reason, RequestMapping.FromProto(stored.Refused.Receipt)),
@@ -92,6 +93,7 @@ internal static class TransactionEventMapping
         Request = RequestMapping.ToProto(prepared.Request),
         Result = RequestMapping.ToProto(prepared.Result),
         Forgotten = { prepared.Forgotten.Select(id => id.Value) },
+        Owner = prepared.Owner ?? "",
     };
 
     private static Proto.EndedTransaction Write(Refused refused)
@@ -148,6 +150,7 @@ internal static class TransactionEventMapping
         {
             State = kept.State is { } state ? TransactionMapping.ToProto(state) : null,
             IsVerified = kept.IsVerified,
+            Owner = kept.Owner ?? "",
             Receipts = { kept.Receipts.Select(RequestMapping.ToProto) },
             Barriers = { kept.Barriers.Select(RequestMapping.ToProto) },
         };
@@ -165,6 +168,7 @@ internal static class TransactionEventMapping
         {
             Receipts = proto.Receipts.Select(receipt => RequestMapping.FromProto(receipt)).ToArray(),
             Barriers = proto.Barriers.Select(RequestMapping.FromProto).ToArray(),
+            Owner = OwnerFrom(proto.Owner),
         };
 
     private static Proto.BranchSnapshot Write(BranchSnapshot branch)
@@ -177,6 +181,7 @@ internal static class TransactionEventMapping
             IsReadOnly = branch.IsReadOnly,
             Request = RequestMapping.ToProto(branch.Request),
             Result = RequestMapping.ToProto(branch.Result),
+            Owner = branch.Owner ?? "",
         };
         if (branch.Decision is { } decision)
             proto.Decision = (int)decision;
@@ -185,7 +190,12 @@ internal static class TransactionEventMapping
 
     private static BranchSnapshot FromProto(Proto.BranchSnapshot proto) => new(TransactionMapping.FromProto(proto.Transaction),
         TransactionMapping.FromProto(proto.Operation), (BranchState)proto.State, proto.HasDecision ? (Decision)proto.Decision : null,
-        proto.IsReadOnly, RequestMapping.FromProto(proto.Request), RequestMapping.FromProto(proto.Result));
+        proto.IsReadOnly, RequestMapping.FromProto(proto.Request), RequestMapping.FromProto(proto.Result))
+    {
+        Owner = OwnerFrom(proto.Owner),
+    };
+
+    private static string? OwnerFrom(string stored) => stored.Length > 0 ? stored : null;
 
     private static Proto.KeptVotes Write(VotesCheckpoint kept)
     {

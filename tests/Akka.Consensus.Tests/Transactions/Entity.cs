@@ -14,14 +14,25 @@ internal sealed record Rules<T>(T Initial, Func<T, Move, T> Apply, Func<T, long>
     public bool UsesProperty { get; init; }
 
     public string[] Tags { get; init; } = [];
+
+    public bool? MayChangeInPlace { get; init; }
+
+    public IEqualityComparer<T>? Comparer { get; init; }
+
+    /// <summary>Without <see cref="Former"/>, the class does not override the methods for former events.</summary>
+    public Props PropsOf(string id) => Former is null ? Props.Create<Entity<T>>(id, this) : Props.Create<ConvertedEntity<T>>(id, this);
 }
 
-/// <summary>Responds to a text with its balance, and treats any other message as a change.</summary>
-internal sealed class Entity<T>(string id, Rules<T> rules) : TransactionalActor<T>(rules.Initial)
+/// <summary>Responds to a text with its balance, runs an action, and treats any other message as a change.</summary>
+internal class Entity<T>(string id, Rules<T> rules) : TransactionalActor<T>(rules.Initial)
 {
     public override string PersistenceId => id;
 
     protected override IReadOnlyCollection<string> EventTags => rules.Tags;
+
+    protected override bool MayChangeStateInPlace => rules.MayChangeInPlace ?? base.MayChangeStateInPlace;
+
+    protected override IEqualityComparer<T>? SnapshotComparer => rules.Comparer;
 
     protected override IEnumerable<string> KeysOf(object operation) => operation is Move move ? [move.Account] : [];
 
@@ -35,18 +46,23 @@ internal sealed class Entity<T>(string id, Rules<T> rules) : TransactionalActor<
     protected override T Apply(T state, object operation) =>
         operation is Move move ? rules.Apply(rules.UsesProperty ? State : state, move) : state;
 
-    protected override T ApplyFormerEvent(T state, object formerEvent) =>
-        rules.Former is { } former ? former(state, formerEvent) : base.ApplyFormerEvent(state, formerEvent);
-
-    protected override T RestoreFormerSnapshot(object snapshot) =>
-        rules.Former is { } former ? former(rules.Initial, snapshot) : base.RestoreFormerSnapshot(snapshot);
-
     protected override void OnMessage(object message)
     {
         var sender = Sender;
-        if (message is string)
+        if (message is Action<Entity<T>, IActorContext> habit)
+            habit(this, Context);
+        else if (message is string)
             TryChange(new Move("read", 0), () => sender.Tell(rules.Balance(State)), out _);
         else if (!TryChange(message, () => sender.Tell("done"), out var reason))
             sender.Tell(reason!);
     }
+}
+
+internal sealed class ConvertedEntity<T>(string id, Rules<T> rules) : Entity<T>(id, rules)
+{
+    private readonly Rules<T> _rules = rules;
+
+    protected override T ApplyFormerEvent(T state, object formerEvent) => _rules.Former!(state, formerEvent);
+
+    protected override T RestoreFormerSnapshot(object snapshot) => _rules.Former!(_rules.Initial, snapshot);
 }

@@ -1,8 +1,6 @@
-using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions;
-using Akka.Persistence;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
@@ -10,19 +8,18 @@ namespace Akka.Consensus.Tests.Transactions;
 // Journals and snapshots that another actor, or release 0.5, has written.
 public sealed partial class EntityStateSpec
 {
-    private static readonly Rules<long> Converted = Sum with { Former = (sum, former) => sum + ((PayIn)former).Amount };
-
     [Theory]
     [InlineData(false, "Override ApplyFormerEvent")]
     [InlineData(true, "Override RestoreFormerSnapshot")]
-    public async Task A_converted_actor_should_start_only_with_its_former_state(bool hasSnapshot, string remedy)
+    public async Task A_converted_actor_should_be_healthy_only_with_its_former_state(bool hasSnapshot, string remedy)
     {
         await StoreAsync(new PayIn("", 60), new PayIn("", 40));
         if (hasSnapshot)
             await StoreSnapshotAsync(1, new PayIn("", 60));
 
         await StartAsync(Sum);
-        await AssertStopsAsync(remedy);
+        await (hasSnapshot ? AssertStopsAsync(remedy) : BalanceAsync());
+        Assert.Matches(remedy, Problem);
 
         await AssertHealthyAsync(Converted, 100);
         await ChangeAsync(1);
@@ -67,7 +64,7 @@ public sealed partial class EntityStateSpec
         await ChangeAsync(1);
         await (await PrepareAsync("a", 7))(Vote.No);
         await (await PrepareAsync("b", 40))(Vote.Yes);
-        await StoreSnapshotAsync(node.CountEvents(_id), Unverified(new Hidden().Plus(41)));
+        await StoreSnapshotAsync(Node.CountEvents(Id), Unverified(new Hidden().Plus(41)));
         await ChangeAsync(2);
 
         await AssertHealthyAsync(Lossy, 43);
@@ -88,7 +85,7 @@ public sealed partial class EntityStateSpec
 
         Assert.Equal(80, await BalanceAsync());
         Assert.Matches("delete its snapshots", Problem);
-        node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{_id}'");
+        Node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}'");
         await AssertHealthyAsync(Sum, 40);
     }
 
@@ -97,7 +94,7 @@ public sealed partial class EntityStateSpec
     {
         await StoreAsync(Change(40), Change(2));
         await StoreSnapshotAsync(1, Unverified(40L));
-        node.Execute($"UPDATE journal SET message = x'ff' WHERE persistence_id = '{_id}' AND sequence_number = 1");
+        Node.Execute($"UPDATE journal SET message = x'ff' WHERE persistence_id = '{Id}' AND sequence_number = 1");
 
         await AssertHealthyAsync(Sum, 42);
     }
@@ -111,25 +108,10 @@ public sealed partial class EntityStateSpec
 
         await ChangeAsync(2);
 
-        await UntilAsync(() => node.Execute($"SELECT max(sequence_number) FROM snapshot WHERE persistence_id = '{_id}'") is 2L);
+        await UntilAsync(() => Node.Execute($"SELECT max(sequence_number) FROM snapshot WHERE persistence_id = '{Id}'") is 2L);
         await AssertHealthyAsync(Sum with { Apply = (_, _) => -1 }, 42);
     }
 
-    private Changed Change(long amount) => new(Operations.Write(System, new Move("", amount)));
-
     private Core.IEvent Unverified(object state) => TransactionEventMapping.FromProto(
         new() { ParticipantCheckpoint = new() { State = TransactionMapping.ToProto(Operations.Write(System, state)) } });
-
-    private void DeleteFirstEvent() => node.Execute($"DELETE FROM journal WHERE persistence_id = '{_id}' AND sequence_number = 1");
-
-    private async Task StoreAsync(params object[] events)
-    {
-        var writer = System.ActorOf(Props.Create<JournalWriterActor>(_id));
-        foreach (var each in events)
-            await writer.Ask<string>(each, Patience);
-    }
-
-    private Task<SaveSnapshotSuccess> StoreSnapshotAsync(long sequenceNr, object snapshot) =>
-        Persistence.Persistence.Instance.Apply(System).SnapshotStoreFor("")
-            .Ask<SaveSnapshotSuccess>(new SaveSnapshot(new SnapshotMetadata(_id, sequenceNr, DateTime.UtcNow), snapshot), Patience);
 }

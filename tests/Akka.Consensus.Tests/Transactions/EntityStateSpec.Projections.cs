@@ -32,7 +32,7 @@ public sealed partial class EntityStateSpec
         await ProjectAsync(tagged[^1].Offset);
         Assert.Equal(expected, tagged.Select(each => each.Amount));
 
-        var events = await journal.CurrentEventsByPersistenceId(_id, 0, long.MaxValue)
+        var events = await journal.CurrentEventsByPersistenceId(Id, 0, long.MaxValue)
             .RunWith(Sink.Seq<EventEnvelope>(), System.Materializer());
         Assert.Equal(expected, (await ResumeAtEachAsync()).OfType<Move>().Select(move => move.Amount));
         DeleteFirstEvent();

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Xunit;
@@ -7,18 +6,10 @@ using Xunit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>The state of a transactional actor has each committed operation once, whatever its types and its code.</summary>
-public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixture<TransactionNode>
+public sealed partial class EntityStateSpec(TransactionNode node) : EntitySpec(node)
 {
-    private static readonly Rules<long> Sum = new(0, (sum, move) => sum + move.Amount, sum => sum);
     private static readonly Rules<long> Limited = Sum with { Apply = (sum, move) => checked((sbyte)(sum + move.Amount)) };
     private static readonly Rules<Hidden> Lossy = new(new Hidden(), (state, move) => state.Plus(move.Amount), state => state.Read());
-
-    private readonly string _id = $"entity-{Guid.NewGuid():N}";
-    private IActorRef? _entity;
-
-    private ExtendedActorSystem System => (ExtendedActorSystem)node.System;
-
-    private string? Problem => ParticipantProblems.Of(System).Degrading.FirstOrDefault(p => p.Contains(_id, StringComparison.Ordinal));
 
     [Theory]
     [InlineData("always")]
@@ -40,7 +31,7 @@ public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixtur
         await ChangeAsync(1);
         await (await PrepareAsync("a", 40))(Vote.Yes);
         await (await PrepareAsync("b", 7))(Vote.No);
-        Assert.IsType<Aborted>(await node.CommitAsync((_entity!, new Move("c", 1000))));
+        Assert.IsType<Aborted>(await Node.CommitAsync((Actor, new Move("c", 1000))));
 
         Assert.Equal(41, await BalanceAsync());
         await StartAsync(rules);
@@ -60,9 +51,9 @@ public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixtur
             return state;
         }, state => state[1][0]));
         await ChangeAsync(1);
-        var error = node.ErrorAsync("compare the objects in the state by value");
+        var error = Node.ErrorAsync("compare the objects in the state by value");
 
-        _entity.Tell(new Move("a", 40));
+        Actor.Tell(new Move("a", 40));
 
         Assert.Equal(1, await BalanceAsync());
         await error.WaitAsync(Patience);
@@ -77,7 +68,7 @@ public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixtur
 
         await StartAsync(Lossy);
 
-        Assert.Equal((25, 25), (await BalanceAsync(), node.CountEvents(_id)));
+        Assert.Equal((25, 25), (await BalanceAsync(), Node.CountEvents(Id)));
     }
 
     [Fact]
@@ -86,9 +77,9 @@ public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixtur
         await StartAsync(Sum);
         var operation = new Hidden().Plus(1);
 
-        Assert.Contains("Hidden._sum", await _entity.Ask<string>(operation, Patience), StringComparison.Ordinal);
-        await Assert.ThrowsAsync<ArgumentException>(() => node.Begin(new(), (_entity!, operation)).ExecuteAsync(Patience));
-        Assert.IsType<Committed>(await node.CommitAsync((_entity!, operation)));
+        Assert.Contains("Hidden._sum", await Actor.Ask<string>(operation, Patience), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<ArgumentException>(() => Node.Begin(new(), (Actor, operation)).ExecuteAsync(Patience));
+        Assert.IsType<Committed>(await Node.CommitAsync((Actor, operation)));
     }
 
     [Fact]
@@ -99,7 +90,7 @@ public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixtur
 
         Assert.Contains("undecided transactions", await ChangeAsync(100), StringComparison.Ordinal);
         await StartAsync(Limited);
-        Assert.IsType<Aborted>(await node.CommitAsync((_entity!, new Move("c", 100))));
+        Assert.IsType<Aborted>(await Node.CommitAsync((Actor, new Move("c", 100))));
 
         await withdrawal(Vote.No);
         await deposit(Vote.No);
@@ -119,46 +110,80 @@ public sealed partial class EntityStateSpec(TransactionNode node) : IClassFixtur
         await AssertHealthyAsync(Sum, 200);
     }
 
-    private async Task StartAsync<T>(Rules<T> rules)
+    [Fact]
+    public async Task A_writer_should_not_pass_an_undecided_reader()
     {
-        if (_entity is not null)
-            await node.CrashAsync(_entity);
-        _entity = System.ActorOf(Props.Create<Entity<T>>(_id, rules), _id);
+        await StartAsync(Sum);
+        var decide = await PrepareAsync("a", 0);
+
+        Assert.Matches("is held", Assert.IsType<Aborted>(await Node.CommitAsync((Actor, new Move("a", 1)))).Reason);
+        await decide(Vote.Yes);
     }
 
-    private Task<long> BalanceAsync() => _entity.Ask<long>("balance", Patience);
-
-    private Task<string> ChangeAsync(long amount) => _entity.Ask<string>(new Move("change", amount), Patience);
-
-    private async Task AssertHealthyAsync<T>(Rules<T> rules, long balance)
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 0)]
+    public async Task A_commit_should_make_at_most_two_copies_however_many_are_undecided(bool mayChangeInPlace, int copies)
     {
-        await StartAsync(rules);
-        Assert.Equal(balance, await BalanceAsync());
-        Assert.Null(Problem);
-    }
-
-    private async Task AssertStopsAsync(string problem)
-    {
-        await Task.WhenAny(_entity.WatchAsync(), BalanceAsync());
-        Assert.Matches(problem, Problem);
-        await _entity.WatchAsync().WaitAsync(Patience);
-    }
-
-    /// <returns>Decides the transaction by another participant's vote, and waits until the entity has stored the decision.</returns>
-    private async Task<Func<Vote, Task>> PrepareAsync(string key, long amount)
-    {
-        var gate = System.ActorOf(Props.Create<Gate>(_id + key));
-        var transaction = node.Begin(new(), (_entity!, new Move(key, amount)), (gate, "wait"));
-        _ = transaction.CommitAsync(Patience);
-        await UntilAsync(() => Events() > 0);
-        return vote =>
+        var seen = new HashSet<long[]>();
+        var rules = new Rules<(long Sum, long[] Part)>((0, [1]), (state, move) =>
         {
-            gate.Tell(vote);
-            return UntilAsync(() => Events() > 1);
-        };
+            seen.Add(state.Part);
+            return (state.Sum + move.Amount, state.Part);
+        }, state => state.Sum);
+        await StartAsync(rules with { Check = state => seen.Add(state.Part), MayChangeInPlace = mayChangeInPlace });
 
-        long Events() => (long)node.Execute(
-            $"SELECT count(*) FROM journal WHERE persistence_id = '{_id}' AND instr(message, CAST('{transaction.Id}' AS BLOB))")!;
+        foreach (var decide in new[] { await PrepareAsync("a", 1), await PrepareAsync("b", 1), await PrepareAsync("c", 1) })
+            await decide(Vote.Yes);
+
+        Assert.Equal(1 + (3 * copies), seen.Count);
+        Assert.Equal(3, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task Combinations_of_operations_in_place_should_each_begin_with_the_present_state()
+    {
+        await StartAsync(new Rules<long[]>([0], (state, move) =>
+        {
+            state[0] = checked((sbyte)(state[0] + move.Amount));
+            return state;
+        }, state => state[0]));
+        var decide = await PrepareAsync("a", 100);
+
+        Assert.Matches("undecided transactions", await ChangeAsync(28));
+        Assert.Equal("done", await ChangeAsync(27));
+        await decide(Vote.Yes);
+        Assert.Equal(127, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task A_state_with_a_cache_should_get_snapshots_by_its_own_comparison()
+    {
+        var rules = new Rules<Tuple<long, Hidden>>(new(0, new()), (s, move) => new(s.Item1 + move.Amount, s.Item2.Plus(1)), s => s.Item1);
+        await StartAsync(rules with { Comparer = EqualityComparer<Tuple<long, Hidden>>.Create((a, b) => a!.Item1 == b!.Item1) });
+
+        for (var i = 0; i < 10; i++)
+            await ChangeAsync(1);
+
+        await UntilAsync(() => Node.Execute($"SELECT count(*) FROM snapshot WHERE persistence_id = '{Id}'") is 1L);
+        await AssertHealthyAsync(rules, 10);
+    }
+
+    [Fact]
+    public async Task Two_references_to_one_mutable_object_should_survive_a_restart()
+    {
+        long[] page = [0];
+        var rules = new Rules<Tuple<long[], long[]>>(new(page, page), (state, move) =>
+        {
+            state.Item1[0] += move.Amount;
+            return state;
+        }, state => state.Item2[0]);
+        await StartAsync(rules);
+
+        for (var i = 0; i < 25; i++)
+            await ChangeAsync(1);
+
+        await AssertHealthyAsync(rules, 25);
     }
 
     /// <summary>Its JSON is the same for every sum.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Data;
 using System.Text;
 using System.Text.Json.Nodes;
 using Akka.Actor;
@@ -31,6 +32,11 @@ public sealed class ObjectGraphSpec
         Check(new StringBuilder(), s => s.Append('a').Length);
         Check(new JsonObject { ["a"] = 0 }, s => (int)(s["a"] = (int)s["a"]! + 1));
         Check(new[] { ImmutableList<int>.Empty }, s => (s[0] = s[0].Add(1)).Count);
+        Check(new byte[1], s => ++s[0]);
+        Check<IReadOnlyList<Cell>>([new Cell(), new Cell()], s => ++s[0].Value);
+        Check(new DataTable { Columns = { "name" } }, s => s.Rows.Add("x").Table.Rows.Count);
+        Check(new Finalized(), s => ++s.Value);
+        Check<IProducerConsumerCollection<int>>(new ConcurrentBag<int>(), s => s.TryAdd(1) ? s.Count : 0);
         var builder = ImmutableDictionary.CreateBuilder<string, int>();
         builder["a"] = 0;
         Check(builder, s => ++s["a"]);
@@ -45,11 +51,10 @@ public sealed class ObjectGraphSpec
     [Fact]
     public void A_change_that_passes_through_the_copy_to_the_original_should_be_refused()
     {
-        var (cell, bag) = (new Cell(), new ConcurrentBag<int> { 1 });
+        var cell = new Cell();
 
         Check((Cell: cell, Add: new Action(() => cell.Value++)), s => s.Add());
         Check(Tuple.Create(Cell.Open), s => s.Item1.Value++);
-        Check(bag, s => s.Add(2));
 
         static void Check<T>(T first, Action<T> change) => Assert.Throws<EntityStateException>(() =>
             new StateFold<T>(first, isProtected: true).Add((state, _) =>
@@ -102,7 +107,33 @@ public sealed class ObjectGraphSpec
             ObjectComparison.FindDifference(value, JsonConvert.DeserializeObject<T>(JsonConvert.SerializeObject(value)), scope);
     }
 
+    [Fact]
+    public void Only_a_state_should_differ_by_the_kind_of_a_time_by_a_split_object_or_by_what_cannot_be_compared()
+    {
+        var (cell, time) = (new Cell(), DateTime.UnixEpoch);
+        (object, object)[] pairs =
+        [
+            (time, DateTime.SpecifyKind(time, DateTimeKind.Unspecified)),
+            ((cell, cell), (new Cell(), new Cell())),
+            (new Finalized { Value = 1 }, new Finalized()),
+            (new WeakReference(cell), new WeakReference(null)),
+        ];
+
+        Assert.All(pairs, p => Assert.NotNull(ObjectComparison.FindDifference(p.Item1, p.Item2, ObjectComparison.Scope.MutableState)));
+        Assert.All(pairs, p => Assert.Null(ObjectComparison.FindDifference(p.Item1, p.Item2, ObjectComparison.Scope.Operation)));
+    }
+
+    [Fact]
+    public void A_read_only_collection_expression_should_need_no_copy() => Assert.True(ObjectCopy.IsImmutable((IReadOnlyList<int>)[1, 2]));
+
     private class Base;
+
+    private sealed class Finalized
+    {
+        ~Finalized() => Value = 0;
+
+        public int Value { get; set; }
+    }
 
     private sealed class Cell : Base
     {

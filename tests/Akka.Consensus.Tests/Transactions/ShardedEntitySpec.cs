@@ -31,11 +31,13 @@ public sealed class ShardedEntitySpec(TransactionNode node) : IClassFixture<Tran
     [Fact]
     public async Task An_entity_that_cannot_start_should_be_reported_until_its_shard_leaves()
     {
-        await node.System.ActorOf(Props.Create<JournalWriterActor>("bank-eve")).Ask<string>("a former event", Patience);
+        var writer = node.System.ActorOf(Props.Create<JournalWriterActor>("bank-eve"));
+        await Task.WhenAll(writer.Ask<string>("a former event", Patience), writer.Ask<string>("another", Patience));
+        node.Execute("DELETE FROM journal WHERE persistence_id = 'bank-eve' AND sequence_number = 1");
         var region = await StartAsync("leaving");
 
         region.Tell(new ShardingEnvelope("eve", new GetIncarnation()));
-        await UntilAsync(() => IsReported("bank-eve refuses to start"));
+        await UntilAsync(() => IsReported("bank-eve"));
 
         region.Tell(GracefulShutdown.Instance);
         await UntilAsync(() => !IsReported("bank-eve"));

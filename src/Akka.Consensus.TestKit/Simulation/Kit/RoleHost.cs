@@ -52,6 +52,9 @@ internal sealed class RoleHost : IRecipient
 
     public Supervisor Supervisor { get; }
 
+    /// <summary>Called for an outcome that waits for the disk, as soon as the core has produced it.</summary>
+    public Action<IOutcome>? Expect { get; set; }
+
     /// <summary>Null while it is down.</summary>
     public IRole? Core { get; private set; }
 
@@ -258,11 +261,12 @@ internal sealed class RoleHost : IRecipient
             case EffectKind.Tell:
                 _untold.Enqueue(effect.Outcome!);
                 break;
-            case EffectKind.TellWhenDurable when Disk.IsIdle:
-                _untold.Enqueue(effect.Outcome!);
-                break;
             case EffectKind.TellWhenDurable:
-                Disk.TellWhenDurable(effect.Outcome!);
+                Expect?.Invoke(effect.Outcome!);
+                if (Disk.IsIdle)
+                    _untold.Enqueue(effect.Outcome!);
+                else
+                    Disk.TellWhenDurable(effect.Outcome!);
                 break;
             default:
                 throw new InvalidOperationException($"a role cannot {effect.Kind}");

@@ -16,15 +16,16 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 
     private readonly Stack<(object? Left, object? Right, FieldInfo? Field)> _pending = new();
     private readonly HashSet<Visit> _seen = [];
+    private readonly Dictionary<object, object> _partners = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>What counts as content.</summary>
     internal enum Scope
     {
-        /// <summary>Every field.</summary>
-        All,
-
-        /// <summary>The fields without [NonSerialized], and the comparers of collections.</summary>
+        /// <summary>The fields without [NonSerialized], the comparers of collections, and the kind of a DateTime.</summary>
         State,
+
+        /// <summary>As <see cref="State"/>, and two references to one mutable object must still lead to one object.</summary>
+        MutableState,
 
         /// <summary>The fields that no attribute excludes from serialization.</summary>
         Operation,
@@ -37,12 +38,16 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         comparison._pending.Push((left, right, null));
         while (comparison._pending.TryPop(out var next))
         {
+            if (comparison.IsSplit(next.Left, next.Right))
+                return $"the identity of an object that {Describe(next.Field)} shares with another reference";
             if (!comparison.Matches(next.Left, next.Right, next.Field))
-                return next.Field is { } field ? $"{field.DeclaringType!.Name}.{NameOf(field)}" : "the value";
+                return Describe(next.Field);
         }
 
         return null;
     }
+
+    private static string Describe(FieldInfo? field) => field is null ? "the value" : $"{field.DeclaringType!.Name}.{NameOf(field)}";
 
     // The field behind a property is named <Property>k__BackingField.
     public static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
@@ -50,11 +55,9 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     private static FieldInfo[] FieldsOf((ObjectShape Shape, Scope Scope) key) =>
         Array.FindAll(key.Shape.ContentFields, field => !Skips(field, key.Scope));
 
-    private static bool IsLazy(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Lazy<>);
-
     public static bool Skips(FieldInfo field, Scope scope)
     {
-        if (scope != Scope.All && (IsLazy(field.FieldType) || field.IsDefined(typeof(NonSerializedAttribute))))
+        if (ObjectShape.Of(field.FieldType).IsLazy || field.IsDefined(typeof(NonSerializedAttribute)))
             return true;
         return scope == Scope.Operation && field.DeclaringType!.GetMember(NameOf(field)).Append(field).SelectMany(m => m.CustomAttributes)
             .Any(attribute => attribute.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal));
@@ -80,24 +83,28 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         return [.. partners.Select(partner => partner < 0 ? rest.Dequeue() : partner)];
     }
 
+    /// <summary>Whether one mutable object has become two, so that a change in place would reach only one of them.</summary>
+    private bool IsSplit(object? left, object? right) => scope == Scope.MutableState && left is not (null or ValueType or string)
+        && right is not null && !_partners.TryAdd(left, right) && _partners[left] != right && !ObjectCopy.IsImmutable(left);
+
     /// <summary>Compares two objects, and queues their parts.</summary>
     private bool Matches(object? left, object? right, FieldInfo? field)
     {
         if (left is null || right is null || ReferenceEquals(left, right))
             return ReferenceEquals(left, right);
         var (type, shape) = (left.GetType(), ObjectShape.Of(left.GetType()));
+        if (scope != Scope.Operation && left is DateTime time && right is DateTime otherTime && time.Kind != otherTime.Kind)
+            return false;
         if (type.IsPrimitive || left is string or Enum or decimal or DateTime or Uri or ISurrogated or Type or Google.Protobuf.IMessage)
             return left.Equals(right);
         if (left is ReadOnlyMemory<byte> memory && right is ReadOnlyMemory<byte> otherMemory)
             return memory.Span.SequenceEqual(otherMemory.Span);
         if (!type.IsValueType && !_seen.Add(new Visit(left, right)))
             return true;
-        if (IsLazy(type) && type == right.GetType())
+        if (shape.IsLazy && type == right.GetType())
         {
-            // Its factory may be expensive, so it runs only for a value that may have been changed.
-            var value = type.GetProperty(nameof(Lazy<>.Value))!;
-            if (type.GetProperty(nameof(Lazy<>.IsValueCreated))!.GetValue(left) is true && !ObjectCopy.IsImmutable(value.GetValue(left)))
-                _pending.Push((value.GetValue(left), value.GetValue(right), field));
+            if (ObjectCopy.MutableValueOfLazy(left) is { } value)
+                _pending.Push((value, type.GetProperty(nameof(Lazy<>.Value))!.GetValue(right), field));
             return true;
         }
 
@@ -110,8 +117,12 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         if (shape is { IsShownByText: true, IsCollection: false })
             return left.ToString() == right.ToString();
 
+        // What cannot be compared may be lost. That costs a state only its snapshots, but an operation would be refused.
+        if (shape.IsHandle || (shape.HasFinalizer && scope == Scope.Operation))
+            return scope == Scope.Operation;
+
         // The inner structure of another library's collection depends on its history.
-        if (shape.IsOpaque || (scope != Scope.All && type.IsGenericType && left is IEnumerable && left.Equals(right)))
+        if (shape.IsOpaque || (type.IsGenericType && left is IEnumerable && left.Equals(right)))
             return true;
         foreach (var part in Compared.GetOrAdd((shape, scope), FieldsOf))
             _pending.Push((part.GetValue(left), part.GetValue(right), type.IsValueType ? field ?? part : part));
@@ -123,9 +134,9 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         if (left is byte[] bytes && right is byte[] otherBytes)
             return bytes.AsSpan().SequenceEqual(otherBytes);
         var (keys, otherKeys) = (KeysOf((IEnumerable)left), KeysOf((IEnumerable)right));
-        if (keys.Count != otherKeys.Count || (scope == Scope.State && ComparerOf(left) != ComparerOf(right)))
+        if (keys.Count != otherKeys.Count || (scope != Scope.Operation && ComparerOf(left) != ComparerOf(right)))
             return false;
-        var partners = scope == Scope.All || ObjectShape.Of(left.GetType()).IsOrdered ? null : Pair(keys, otherKeys);
+        var partners = ObjectShape.Of(left.GetType()).IsOrdered ? null : Pair(keys, otherKeys);
         Push(keys, otherKeys);
         if (left is IDictionary map && right is IDictionary otherMap)
             Push([.. map.Values.Cast<object?>()], [.. otherMap.Values.Cast<object?>()]);

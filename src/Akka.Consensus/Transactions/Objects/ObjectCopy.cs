@@ -1,13 +1,12 @@
 using System.Collections;
-using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Copies the mutable parts of an object graph, and shares the rest. It needs no serializer.</summary>
-/// <param name="sharesChoices">Whether <see cref="ObjectShape.Choices"/> keep their identity.</param>
-internal sealed class ObjectCopy(bool sharesChoices)
+internal sealed class ObjectCopy
 {
     // A deeper graph may be a cycle, and counts as mutable.
     private const int MaxDepth = 200;
@@ -23,13 +22,14 @@ internal sealed class ObjectCopy(bool sharesChoices)
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
     private readonly Stack<object> _shallow = new();
 
-    public static T Of<T>(T value) => IsImmutable(value) ? value : (T)new ObjectCopy(sharesChoices: true).CopyAll(value!);
+    public static T Of<T>(T value) => IsImmutable(value) ? value : (T)new ObjectCopy().CopyAll(value!);
 
-    /// <summary>A copy only for comparisons, and the number of its objects.</summary>
-    public static (object Copy, int Size) Baseline(object value)
+    /// <summary>Null if the value is immutable or not yet created. Its factory may be expensive, so it does not run.</summary>
+    public static object? MutableValueOfLazy(object lazy)
     {
-        var copier = new ObjectCopy(sharesChoices: false);
-        return (copier.CopyAll(value), copier._copies.Count);
+        var isCreated = lazy.GetType().GetProperty(nameof(Lazy<>.IsValueCreated))!.GetValue(lazy) is true;
+        var value = isCreated ? lazy.GetType().GetProperty(nameof(Lazy<>.Value))!.GetValue(lazy) : null;
+        return IsImmutable(value) ? null : value;
     }
 
     /// <summary>Whether nothing that a value refers to can change.</summary>
@@ -38,19 +38,21 @@ internal sealed class ObjectCopy(bool sharesChoices)
     /// <returns>The number of objects that another inspection would visit; null if one of them is mutable.</returns>
     private static int? Inspect(object? value, int depth)
     {
-        if (value is null)
+        if (value is null or Array { Length: 0 })
             return 0;
         var type = value.GetType();
         var shape = ObjectShape.Of(type);
         if (shape.IsShared)
             return 0;
-        if (!shape.IsReadOnly || depth > MaxDepth || shape.FrozenFlag?.GetValue(value) is false)
+        if (!shape.IsReadOnly || shape.IsHandle || depth > MaxDepth || shape.FrozenFlag?.GetValue(value) is false)
             return null;
         if (KnownImmutable.TryGetValue(value, out _))
             return 0;
-        var parts = shape.OpenFields.Select(field => field.GetValue(value));
-        if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
-            parts = parts.OfType<Array>().SelectMany(items => items.Cast<object?>());
+        var parts = new object?[shape.OpenFields.Length];
+        for (var i = 0; i < parts.Length; i++)
+            parts[i] = shape.OpenFields[i].GetValue(value);
+        if (shape.HidesItems && parts is [IEnumerable items])
+            parts = [.. items.Cast<object?>()];
         int? count = 1;
         foreach (var part in parts)
         {
@@ -99,17 +101,21 @@ internal sealed class ObjectCopy(bool sharesChoices)
         return result;
     }
 
+    [SuppressMessage("Usage", "CA1816", Justification = "A copy must not finalize what it shares with the original.")]
     private object? Copy(object? value, int depth = 1)
     {
         if (value is null || Inspect(value, depth) is not null)
             return value;
+        var shape = ObjectShape.Of(value.GetType());
 
         // A static root is an initial state.
-        if (sharesChoices && depth > 0 && ObjectShape.Of(value.GetType()).Choices.Any(choice => choice.GetValue(null) == value))
+        if (shape.IsHandle || (depth > 0 && shape.Choices.Any(choice => choice.GetValue(null) == value)))
             return value;
         if (_copies.TryGetValue(value, out var copy))
             return copy;
         copy = Clone(value);
+        if (shape.HasFinalizer)
+            GC.SuppressFinalize(copy);
         if (value is ValueType)
             CopyParts(copy);
         else
@@ -117,9 +123,22 @@ internal sealed class ObjectCopy(bool sharesChoices)
         return copy;
     }
 
+    /// <summary>A bag finds its items through thread-local storage, which a copy of its fields would share.</summary>
+    private void RefillBag(IEnumerable copy, Type bag)
+    {
+        var (fresh, add) = (Activator.CreateInstance(bag), bag.GetMethod("Add")!);
+        foreach (var item in copy.Cast<object?>().Reverse())
+            add.Invoke(fresh, [Copy(item)]);
+        foreach (var field in ObjectShape.Of(bag).Fields)
+            field.SetValue(copy, field.GetValue(fresh));
+    }
+
     private void CopyParts(object copy)
     {
-        foreach (var field in ObjectShape.Of(copy.GetType()).OpenFields)
+        var shape = ObjectShape.Of(copy.GetType());
+        if (shape.Bag is { } bag)
+            RefillBag((IEnumerable)copy, bag);
+        foreach (var field in shape.OpenFields)
             field.SetValue(copy, Copy(field.GetValue(copy)));
         if (copy is not Array array || ObjectShape.Of(array.GetType().GetElementType()!).IsShared)
             return;

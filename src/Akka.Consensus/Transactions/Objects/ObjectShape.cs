@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
@@ -25,12 +27,19 @@ internal sealed class ObjectShape
         for (var part = type; part is not null && part != typeof(object); part = part.BaseType)
             parts.Add(part);
         Fields = [.. parts.SelectMany(part => part.GetFields(Own))];
-        IsOpaque = Array.Exists(Services, type.IsAssignableTo)
+        var finalized = parts.FindAll(part => part.GetMethod("Finalize", Own, Type.EmptyTypes) is not null);
+        var isService = Array.Exists(Services, type.IsAssignableTo) && !parts.Contains(typeof(MarshalByValueComponent));
+        HasFinalizer = finalized.Count > 0;
+        IsHandle = !isService && !type.IsArray && (finalized.Exists(OwnsResource) || IsIn(type, "System.Threading.Channels"));
+        IsOpaque = isService || IsHandle
             || (!type.IsArray && IsIn(type, "System.Threading", "System.Reflection", "System.Globalization", "System.Net.Http",
-                "System.Text.RegularExpressions", "Microsoft.Extensions.Logging"))
-            || parts.Exists(part => part.GetMethod("Finalize", Own, Type.EmptyTypes) is not null);
-        IsShared = IsOpaque || Immutability.HoldsForSubtypes(type);
-        OpenFields = IsShared ? [] : Array.FindAll(Fields, field => !Immutability.HoldsForSubtypes(field.FieldType));
+                "System.Text.RegularExpressions", "Microsoft.Extensions.Logging"));
+        IsShared = !IsHandle && (IsOpaque || Immutability.HoldsForSubtypes(type));
+        Bag = parts.Find(part => Is(part, typeof(ConcurrentBag<>)));
+        IsLazy = Is(type, typeof(Lazy<>));
+        IsQuery = !type.IsArray && (type.Name.StartsWith('<') || IsIn(type, "System.Linq"));
+        HidesItems = Is(type, typeof(ImmutableArray<>)) || type.Name is "<>z__ReadOnlyArray`1" or "<>z__ReadOnlyList`1";
+        OpenFields = IsShared ? [] : Array.FindAll(Fields, f => f.DeclaringType != Bag && !Immutability.HoldsForSubtypes(f.FieldType));
         var isPersistent = type.Namespace == "System.Collections.Immutable" && type.Name != "Builder";
         IsReadOnly = !type.IsArray && (type.IsValueType || isPersistent || Array.TrueForAll(Fields, field => field.IsInitOnly));
         FrozenFlag = isPersistent ? Array.Find(Fields, field => field.Name == "_frozen") : null;
@@ -40,7 +49,7 @@ internal sealed class ObjectShape
         IsCollection = type.IsArray || parts.Exists(IsStandardCollection);
         IsOrdered = IsCollection && JsonDigest.PromisesOrder(type);
         ContentFields = Array.FindAll(Fields, field => !IsStandardCollection(field.DeclaringType!));
-        IsShownByText = !type.IsGenericType && IsIn(type, "System.", "Newtonsoft.Json.Linq")
+        IsShownByText = !type.IsGenericType && IsIn(type, "System.", "Newtonsoft.Json.Linq") && type.Namespace != "System.Data"
             && type.GetMethod(nameof(ToString), Type.EmptyTypes)?.DeclaringType is { } owner
             && owner != typeof(object) && owner != typeof(ValueType);
     }
@@ -56,6 +65,22 @@ internal sealed class ObjectShape
 
     /// <summary>Whether it is a service or a handle, whose fields are not the application's data.</summary>
     public bool IsOpaque { get; }
+
+    /// <summary>Whether it may have data that can be neither copied nor compared, such as a file or native memory.</summary>
+    public bool IsHandle { get; }
+
+    public bool HasFinalizer { get; }
+
+    public bool IsLazy { get; }
+
+    /// <summary>Whether it may compute new items for each enumeration.</summary>
+    public bool IsQuery { get; }
+
+    /// <summary>Whether it wraps an array or list that nobody can change, as a read-only collection expression does.</summary>
+    public bool HidesItems { get; }
+
+    /// <summary>The ConcurrentBag that it is or extends; null for other types.</summary>
+    public Type? Bag { get; }
 
     /// <summary>Whether no value of this type needs a copy.</summary>
     public bool IsShared { get; }
@@ -82,6 +107,14 @@ internal sealed class ObjectShape
     private static bool IsStandardCollection(Type type) => !type.IsValueType && type.IsAssignableTo(typeof(System.Collections.IEnumerable))
         && (type.Name.StartsWith('<') || IsIn(type, "System.Collections", "System.Linq", "Google.Protobuf"))
         && !IsIn(type, "System.Collections.Specialized");
+
+    // The base class of DataTable has a finalizer only for the dispose pattern, as have many classes of applications.
+    private static bool OwnsResource(Type finalized) => finalized != typeof(MarshalByValueComponent)
+        && (IsIn(finalized, "System", "Microsoft")
+            || finalized.GetFields(Own).Select(f => f.FieldType).Any(f => f.IsPointer || f == typeof(nint) || f == typeof(nuint)
+                || f.IsAssignableTo(typeof(IDisposable)) || IsIn(f, "System.Runtime.InteropServices")));
+
+    private static bool Is(Type type, Type generic) => type.IsGenericType && type.GetGenericTypeDefinition() == generic;
 
     private static bool IsIn(Type type, params string[] namespaces) =>
         Array.Exists(namespaces, name => type.Namespace?.StartsWith(name, StringComparison.Ordinal) == true);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Event;
@@ -25,40 +26,43 @@ namespace Akka.Consensus.Transactions;
 /// another way.
 /// </para>
 /// </remarks>
-public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTimers, IParticipant
+public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IParticipant
 {
     // Akka's default is files below the working directory, which nobody chose. Events must not be deleted in exchange for such snapshots.
     private const string DefaultSnapshotStore = "akka.persistence.snapshot-store.local";
 
-    private readonly Effects _effects = new();
-    private readonly Queue<IOutcome> _untold = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ParticipantWiring _wiring;
+    private readonly ParticipantTimers _timers = new(Context.System.Scheduler, Context.Self);
+    private readonly ParticipantEffects _effects;
     private readonly RefusalLog _refusals;
-    private readonly ParticipantSnapshots _snapshots;
-    private readonly WriteOrder<Action> _writes = new(static action => action());
+    private readonly VoteOwners _owners;
+    private readonly ReplayCheck _replay;
+    private readonly SnapshotSearch _search;
+    private readonly SnapshotWriter _snapshots;
     private readonly bool _isOneJournal;
-    private bool _isExecuting;
-    private TimeSpan _tickInterval;
-    private long _recoveredEvents;
 
     /// <summary>Creates a participant.</summary>
     /// <param name="isOneJournal">Whether the data that transactions change is in this actor's own journal.</param>
     private protected ParticipantActor(bool isOneJournal)
     {
         _isOneJournal = isOneJournal;
-        _wiring = new ParticipantWiring(Context);
+        Wiring = new ParticipantWiring(Context);
         _refusals = new RefusalLog(_log, Consensus.Get(Context.System).Peers.Senders);
-        Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal)
+        Role = new ParticipantRole(Wiring.Name, Wiring.Settings.Commit, isOneJournal)
         {
-            StableName = _wiring.StableName,
+            StableName = Wiring.StableName,
             WallClockOffset = RequestTags.WallClock - Clock.Now,
         };
+        Checks = new ParticipantChecks(Context, this, Role, _log);
+        _owners = new VoteOwners(Role);
+        _effects = new ParticipantEffects(_timers, _owners, Append, Send, Expect, Tell);
+        _replay = new ReplayCheck(Role);
+        _search = new SnapshotSearch(this, new JournalScan(Context, this), () => AppliesFormerEvents);
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<MovableJournalSetup>().Value?.PluginId is { } shared)
             JournalPluginId = shared;
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
-        int? interval = store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval;
-        _snapshots = new ParticipantSnapshots(interval, DeleteEvents, DeleteSnapshots);
+        int? interval = store is DefaultSnapshotStore or "" ? null : Wiring.Settings.ParticipantSnapshotInterval;
+        _snapshots = new SnapshotWriter(this, interval, () => DeletesEvents, Checks, _log);
         if (interval is null)
             SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
@@ -86,14 +90,29 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
 
     private protected ParticipantRole Role { get; }
 
-    /// <summary>Whether what a read-only operation has read must stay unchanged until the decision.</summary>
-    private protected virtual bool HoldsReads => false;
+    private protected ParticipantWiring Wiring { get; }
+
+    private protected ParticipantChecks Checks { get; }
+
+    private protected ParticipantProblems Problems => Checks.Problems;
+
+    /// <summary>Takes the effects of calls of the role, until <see cref="Execute"/>.</summary>
+    private protected Effects Output => _effects.Buffer;
+
+    /// <inheritdoc cref="ReplayCheck.HasOwnHistory"/>
+    private protected bool HasOwnHistory => _replay.HasOwnHistory;
+
+    /// <summary>Whether the state already has the effect of the event that is being replayed.</summary>
+    private protected bool IsInSnapshot => IsRecovering && LastSequenceNr <= _search.AppliedUpTo;
+
+    /// <summary>Whether a replay of another actor's events loses nothing.</summary>
+    private protected virtual bool AppliesFormerEvents => true;
 
     /// <summary>Only the events of its successor keep a former instance of a movable participant from writing, so they stay.</summary>
-    private protected virtual bool DeletesEvents => Role.StableName is null;
+    private protected virtual bool DeletesEvents => Role.StableName is null && _replay.Problem is null;
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
-    private protected IEnumerable<FinishBranch> Unfinished => _untold.OfType<FinishBranch>();
+    private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
 
     /// <summary>
     /// Prepares an operation so that it can be either committed or undone, whatever happens, and answers with <see cref="CastVote"/>, now
@@ -125,10 +144,31 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// <summary>Handles a message of the application.</summary>
     protected abstract void OnMessage(object message);
 
+    /// <summary>Answers <see cref="Prepare"/>. Call it only while this actor processes a message.</summary>
+    protected void CastVote(TransactionId id, Vote vote, string? reason = null) => Answer(id, vote, reason, result: null);
+
+    /// <summary>Like <see cref="CastVote"/>, and returns a value to <see cref="IAtomicTransaction.ExecuteAsync"/> if it commits.</summary>
+    /// <param name="id">The transaction.</param>
+    /// <param name="vote">Yes or read-only.</param>
+    /// <param name="result">The value, which is stored with the vote; null for none.</param>
+    /// <exception cref="ArgumentException">The result is too large, or changes in serialization. No vote was cast.</exception>
+    protected void CastVoteWithResult(TransactionId id, Vote vote, object? result) =>
+        Answer(id, vote, reason: null,
+            Role.Find(id) is { Request: not null } branch ? Wiring.WriteResult(branch.Transaction, result) : null);
+
+    /// <summary>
+    /// Answers <see cref="Prepare"/> with a no that is not final, for example because an undecided transaction has reserved the resource.
+    /// <see cref="IAtomicTransaction.ExecuteAsync"/> tries again until its timeout, and <see cref="IAtomicTransaction.CommitAsync"/> is
+    /// aborted. Leave nothing prepared, and call it only while this actor processes a message.
+    /// </summary>
+    /// <param name="id">The transaction.</param>
+    /// <param name="reason">Why the operation is not possible now.</param>
+    protected void VoteToRetry(TransactionId id, string reason) => Reject(id, AbortCause.Conflict, reason);
+
     /// <summary>Answers <see cref="Finish"/>. Call it only while this actor processes a message.</summary>
     protected void Finished(TransactionId id)
     {
-        Role.Finish(id, _effects);
+        Role.Finish(id, Output);
         Execute();
     }
 
@@ -145,53 +185,33 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     }
 
     /// <inheritdoc/>
+    public override void AroundPostStop()
+    {
+        Leave(); // an override of PostStop need not call its base
+        base.AroundPostStop();
+    }
+
+    /// <inheritdoc/>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (IsRecovering)
+            return _search.Intercept(message) is not { } passed || base.AroundReceive(receive, passed);
+
+        // Become replaces OnCommand, and transactions must continue in each behavior.
+        return base.AroundReceive(command =>
+        {
+            var isHandled = Handle(command) || receive(command);
+            Execute();
+            return isHandled;
+        }, message);
+    }
+
+    /// <inheritdoc/>
     protected sealed override void OnCommand(object message)
     {
-        switch (message)
-        {
-            case Turn turn:
-                if (turn.Owner == this)
-                    turn.Go();
-                break;
-            case Packet packet when !_wiring.Authorizes(packet, Sender):
-                _refusals.Log(packet, Sender);
-                break;
-            case Packet packet:
-                Take(packet);
-                break;
-            case Tick:
-                Role.Tick(Clock.Now, _effects);
-                _wiring.Active.Update(_wiring.Name, Role.Branches);
-                break;
-            case Due due:
-                Role.Receive(Clock.Now, default, due.Message, _effects);
-                break;
-            case SaveSnapshotSuccess saved:
-                _snapshots.Saved(saved.Metadata);
-                break;
-            case SaveSnapshotFailure failure:
-                _log.Warning("{0} could not store a snapshot, and keeps its events: {1}", PersistenceId, failure.Cause.Message);
-                _snapshots.Failed();
-                break;
-            case DeleteMessagesSuccess:
-                _snapshots.Swept();
-                break;
-            case DeleteMessagesFailure failure:
-                _log.Warning("{0} could not delete old events, and will retry after the next snapshot: {1}", PersistenceId,
-                    failure.Cause.Message);
-                _snapshots.NotSwept();
-                break;
-            case DeleteSnapshotsSuccess:
-                break;
-            case DeleteSnapshotsFailure failure:
-                _log.Warning("{0} could not delete old snapshots, and will retry after the next snapshot: {1}", PersistenceId,
-                    failure.Cause.Message);
-                break;
-            default:
-                OnMessage(message);
-                break;
-        }
-
+        // An override of AroundReceive that was compiled against 0.6 calls Akka's method directly.
+        if (!Handle(message))
+            OnMessage(message);
         Execute();
     }
 
@@ -201,38 +221,26 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         switch (message)
         {
             case SnapshotOffer offer:
+                _replay.Restored(offer.Metadata.SequenceNr, isOwn: offer.Snapshot is ParticipantCheckpoint);
                 if (offer.Snapshot is ParticipantCheckpoint kept)
                     Restore(kept);
                 else
                     RestoreForeign(offer.Snapshot);
-                _snapshots.Recovered(offer.Metadata);
-                _recoveredEvents = offer.Metadata.SequenceNr;
+                _snapshots.Plan.Recovered(offer.Metadata);
                 break;
-            case RecoveryCompleted when !CheckJournal(hasGaps: _recoveredEvents < LastSequenceNr) || !CheckState():
+            case RecoveryCompleted when !Checks.CheckJournal(hasGaps: _replay.Count < LastSequenceNr) || !CheckState():
                 Context.Stop(Self);
                 break;
             case RecoveryCompleted:
-                CheckShard();
-                _snapshots.Start();
-
-                // If the votes and the data are in different places, a vote of an earlier incarnation must not appear in the journal after
-                // its data is gone. So no other work starts before this event is durable.
-                if (_isOneJournal)
-                {
-                    Begin();
-                    break;
-                }
-
-                _snapshots.Stored();
-                Persist(new ParticipantStarted(), _ => Begin());
+                EndRecovery();
                 break;
             default:
+                _replay.Replayed(LastSequenceNr, message, IsInSnapshot);
                 if (message is IEvent stored)
                     Replay(stored);
                 else
                     ReplayForeign(message);
-                _recoveredEvents++;
-                _snapshots.Replayed(LastSequenceNr);
+                _snapshots.Plan.Replayed(LastSequenceNr);
                 break;
         }
     }
@@ -240,7 +248,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        _wiring.Active.Forget(_wiring.Name);
+        Leave();
         base.PostStop();
     }
 
@@ -264,7 +272,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
         base.OnRecoveryFailure(reason, message);
-        ReportFailure(reason);
+        Checks.ReportFailure(reason);
         WarnOfEnd();
     }
 
@@ -272,18 +280,26 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     private protected virtual void Take(Packet packet)
     {
         if (!Ignores(packet.Message) && !IsTooEarly(packet.Message))
-            Role.Receive(Clock.Now, packet.From, packet.Message, _effects);
+            Role.Receive(Clock.Now, packet.From, packet.Message, Output);
     }
 
     /// <summary>Whether to drop a message, because the participant may have lost what it needs for a true answer.</summary>
     private protected virtual bool Ignores(IMessage message) => false;
 
-    private protected virtual void Replay(IEvent stored) => Role.Recover(stored);
+    private protected virtual void Replay(IEvent stored)
+    {
+        _owners.Recover(stored);
+        Role.Recover(stored);
+    }
 
     /// <summary>The state that results from the events so far.</summary>
     private protected virtual ParticipantCheckpoint CreateCheckpoint() => Role.CreateCheckpoint();
 
-    private protected virtual void Restore(ParticipantCheckpoint kept) => Role.Recover(kept);
+    private protected virtual void Restore(ParticipantCheckpoint kept)
+    {
+        _owners.Recover(kept);
+        Role.Recover(kept);
+    }
 
     /// <summary>Replays an event that another kind of actor has stored.</summary>
     private protected virtual void ReplayForeign(object stored)
@@ -293,23 +309,38 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     private protected virtual void RestoreForeign(object snapshot) =>
         throw new EntityStateException($"The snapshot of {PersistenceId} is a {snapshot.GetType()}, which this actor did not write.");
 
+    /// <returns>What is wrong with the recovered state, and whether the participant starts with it.</returns>
+    private protected virtual (string? Problem, bool MayStart) CompleteRecovery() => (null, true);
+
+    private protected virtual void OnVoteLost(TransactionId id) => Checks.ReportLostVote(id);
+
     private protected virtual object ForJournal(IEvent stored) => stored;
 
-    private protected void TakeSnapshotSoon() => _snapshots.Hasten();
+    private protected void TakeSnapshotSoon() => _snapshots.Plan.Hasten();
 
     /// <summary>Runs an action when everything stored before is durable.</summary>
-    private protected void WhenDurable(Action then) => _writes.Run(then);
+    private protected void WhenDurable(Action then) => _effects.WhenDurable(then);
 
     /// <summary>Writes an event to the journal.</summary>
-    private protected void Store(IEvent stored, Action? done = null)
+    private protected void Store(IEvent stored, Action? done = null) => _effects.Store(stored, done);
+
+    private protected void Reject(TransactionId id, AbortCause cause, string? reason)
     {
-        _snapshots.Stored();
-        _writes.Begin();
-        PersistAsync(ForJournal(stored), _ =>
-        {
-            done?.Invoke();
-            _writes.Written();
-        });
+        Role.Reject(Clock.Now, id, cause, reason, Output);
+        Execute();
+    }
+
+    /// <summary>Carries out the effects of the role.</summary>
+    private protected void Execute()
+    {
+        if (!_effects.TryExecute())
+            return;
+        if (_snapshots.Plan.TryBegin(Role.Receipts.Count))
+            _snapshots.Take(() => _owners.Sign(CreateCheckpoint()), WhenDurable);
+        if (Role.Branches.Count == 0)
+            Wiring.Active.Forget(Wiring.Name);
+        else
+            _timers.TickWithin(Role.TickInterval);
     }
 
     /// <summary>
@@ -317,7 +348,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// </summary>
     private protected void Do(PrepareBranch prepare)
     {
-        CheckEnlistment(prepare.Transaction);
+        Checks.CheckEnlistment(prepare.Transaction);
         try
         {
             Prepare(prepare.Transaction.Id, Read(prepare.Operation));
@@ -337,9 +368,36 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
 
     private protected virtual void Do(FinishBranch finish) => Finish(finish.Transaction.Id, Read(finish.Operation), finish.Decision);
 
-    private protected object Read(Operation operation) => _wiring.Read(operation);
+    private protected object Read(Operation operation) => Wiring.Read(operation);
 
-    private protected Operation Write(object operation) => _wiring.Write(operation);
+    /// <returns>False if the message is for the application.</returns>
+    private bool Handle(object message)
+    {
+        switch (message)
+        {
+            case Turn turn:
+                if (turn.Owner == this)
+                    turn.Go();
+                return true;
+            case Packet packet when !Wiring.Authorizes(packet, Sender):
+                _refusals.Log(packet, Sender);
+                return true;
+            case Packet packet:
+                Take(packet);
+                return true;
+            case ParticipantTimers.Due due when !_timers.TryEnd(due):
+                return true;
+            case ParticipantTimers.Due { Message: { } reminder }:
+                Role.Receive(Clock.Now, default, reminder, Output);
+                return true;
+            case ParticipantTimers.Due:
+                Role.Tick(Clock.Now, Output);
+                Wiring.Active.Update(Wiring.Name, Role.Branches);
+                return true;
+            default:
+                return _snapshots.Handle(message);
+        }
+    }
 
     /// <summary>
     /// A new transaction may wake an entity that has missed an abort, and whose keys are still held. Its coordinator repeats the request,
@@ -347,19 +405,95 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// </summary>
     private bool IsTooEarly(IMessage message) => message is Prepare { Request: null } prepare && Role.StableName is not null
         && Role.IsNew(prepare.Transaction)
-        && Role.Branches.Any(b => b.HasRecovered && b.IsInDoubt && Clock.Now - b.Since < 4 * _wiring.Settings.Commit.RetryInterval);
+        && Role.Branches.Any(b => b.HasRecovered && b.IsInDoubt && Clock.Now - b.Since < 4 * Wiring.Settings.Commit.RetryInterval);
+
+    /// <returns>Whether the participant may start.</returns>
+    private bool CheckState()
+    {
+        _replay.Reach(LastSequenceNr);
+        var (ofState, mayStart) = CompleteRecovery();
+        if ((ofState ?? _replay.Problem) is { } problem)
+            Checks.ReportState(problem, mayStart);
+        else
+            Problems.ResolveEntity(PersistenceId);
+        return mayStart;
+    }
+
+    private void EndRecovery()
+    {
+        Checks.CheckShard();
+        Checks.CheckOwners(_owners);
+        _snapshots.Plan.Start();
+        if (_search.HasRun && HasOwnHistory && _replay.Problem is null)
+            TakeSnapshotSoon(); // it saves the next search
+        if (_isOneJournal)
+        {
+            _snapshots.IsConverting = LastSequenceNr > 0 && !HasOwnHistory;
+            Begin();
+            return;
+        }
+
+        // If the votes and the data are in different places, a vote of an earlier incarnation must not appear in the journal after
+        // its data is gone. So no other work starts before this event is durable.
+        _snapshots.Plan.Stored();
+        Persist(new ParticipantStarted(), _ => Begin());
+    }
 
     private void Begin()
     {
         Recovered(Role.Branches.Where(b => b.IsInDoubt || b.State == BranchState.Finishing).Select(b => b.Transaction.Id).ToHashSet());
-        Role.Start(Clock.Now, _effects);
+        Role.Start(Clock.Now, Output);
+        if (_isOneJournal) // otherwise only the rival can undo what it has prepared
+            _owners.RefuseRivals(Clock.Now, Output);
         Execute();
     }
 
-    private void DeleteEvents(long upTo)
+    private void Answer(TransactionId id, Vote vote, string? reason, Operation? result)
     {
-        if (DeletesEvents)
-            DeleteMessages(upTo);
+        Role.Answer(Clock.Now, id, vote, reason, Output, holdsReads: false, result);
+        Execute();
+    }
+
+    private void Append(IEvent stored, Action written)
+    {
+        _snapshots.IsConverting = false;
+        _snapshots.Plan.Stored();
+        PersistAsync(ForJournal(stored), _ => written());
+    }
+
+    private void Tell(IOutcome outcome)
+    {
+        if (outcome is PrepareBranch prepare)
+            Do(prepare);
+        else if (outcome is FinishBranch finish)
+            Complete(finish);
+        else if (outcome is VoteLost lost)
+            OnVoteLost(lost.Id);
+    }
+
+    private void Send(RoleAddress to, IMessage message)
+    {
+        var about = message is Waiting waiting ? Role.Find(waiting.Id)?.Transaction : (message as ITransactionMessage)?.Transaction;
+        var name = about is not null ? Role.NameIn(about) : message is IReply ? Role.StableName : null;
+        Wiring.Send(name ?? Wiring.Name, to, message);
+    }
+
+    private void Complete(FinishBranch finish)
+    {
+        try
+        {
+            Do(finish);
+        }
+        catch (Exception failure)
+        {
+            throw new WorkFailedException(failure);
+        }
+    }
+
+    private void Leave()
+    {
+        _timers.CancelAll();
+        Wiring.Active.Forget(Wiring.Name);
     }
 
     private void WarnOfEnd()
@@ -368,17 +502,10 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         {
             _log.Error("{0} is stopping, and its transactions are blocked until it is started again as {1}. "
                 + "Start it with {2}.{3} to have it restarted automatically.",
-                PersistenceId, _wiring.Name, nameof(ParticipantActor), nameof(Supervised));
+                PersistenceId, Wiring.Name, nameof(ParticipantActor), nameof(Supervised));
         }
     }
 
     /// <summary>An action to run as a message of this actor, if that is still the same incarnation.</summary>
     private sealed record Turn(ParticipantActor Owner, Action Go) : INoSerializationVerificationNeeded;
-
-    private sealed record Due(IMessage Message) : INotInfluenceReceiveTimeout;
-
-    private sealed class Tick
-    {
-        public static Tick Instance { get; } = new();
-    }
 }

@@ -13,14 +13,17 @@ namespace Akka.Consensus.Transactions;
 internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEvents, Action<SnapshotSelectionCriteria> deleteSnapshots)
 {
     private readonly JournalSweeper _sweeper = new(deleteEvents);
-    private long _durable;
     private int _events;
     private bool _isUnderWay;
+    private bool _isDemanded;
+
+    /// <summary>The sequence number of the newest snapshot; 0 if there is none.</summary>
+    public long Durable { get; private set; }
 
     /// <summary>A snapshot was recovered.</summary>
     public void Recovered(SnapshotMetadata snapshot)
     {
-        _durable = snapshot.SequenceNr;
+        Durable = snapshot.SequenceNr;
         _sweeper.Recovered(snapshot.SequenceNr + 1, replacesAllBefore: false);
     }
 
@@ -38,24 +41,29 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     public void Stored() => _events++;
 
     /// <summary>Makes a snapshot due after the next event.</summary>
-    public void Hasten() => _events = interval.GetValueOrDefault() - 1;
+    public void Hasten() => _events = Math.Max(_events, interval.GetValueOrDefault() - 1);
+
+    /// <summary>Makes a snapshot due now, or when the one in progress has ended.</summary>
+    /// <param name="isNewestLost">Whether the newest snapshot was deleted or overwritten.</param>
+    public void Demand(bool isNewestLost) => (_isDemanded, Durable) = (true, isNewestLost ? 0 : Durable);
 
     /// <summary>Whether a snapshot is due. If so, it counts as in progress from now on.</summary>
     /// <param name="receipts">Each snapshot has them all, so with many of them snapshots are less frequent.</param>
     public bool TryBegin(int receipts = 0)
     {
-        if (_isUnderWay || interval is null || _events < interval || _events < receipts / 4)
+        var isDue = _isDemanded || (_events >= interval && _events >= receipts / 4);
+        if (_isUnderWay || interval is null || !isDue)
             return false;
-        (_isUnderWay, _events) = (true, 0);
+        (_isUnderWay, _isDemanded, _events) = (true, false, 0);
         return true;
     }
 
     /// <summary>The snapshot is durable.</summary>
     public void Saved(SnapshotMetadata snapshot)
     {
-        var before = _durable;
-        (_isUnderWay, _durable) = (false, snapshot.SequenceNr);
-        if (before == 0)
+        var before = Durable;
+        (_isUnderWay, Durable) = (false, snapshot.SequenceNr);
+        if (before == 0 || before == Durable)
             return;
         _sweeper.SweepUpTo(before);
         deleteSnapshots(new SnapshotSelectionCriteria(before - 1));

@@ -69,6 +69,23 @@ internal sealed class ParticipantWiring
 
     /// <summary>Serializes an operation for messages and the journal.</summary>
     public Operation Write(object operation) => Operations.Write(_system, operation);
+
+    /// <exception cref="ArgumentException">The result is too large, or changes in serialization.</exception>
+    public Operation? WriteResult(Transaction transaction, object? result)
+    {
+        if (result is null)
+            return null;
+        var (written, limit) = (Write(result), VoteDetail.MaxResultBytes / transaction.Participants.Length);
+        if (!written.IsSound || written.Size > limit)
+        {
+            throw new ArgumentException($"The result takes {written.Size} bytes, and each participant of this transaction may return "
+                + $"{limit}. Return less data.");
+        }
+
+        return Operations.FindLoss(result, Read(written), ObjectComparison.Scope.Operation) is { } loss
+            ? throw new ArgumentException(loss)
+            : written;
+    }
 }
 
 /// <summary>Serializes the application's operations.</summary>
@@ -80,10 +97,11 @@ internal static class Operations
 
     /// <summary>Describes what a value has lost in serialization; null if it has lost nothing.</summary>
     public static string? FindLoss(object value, object? readBack, ObjectComparison.Scope scope) =>
-        ObjectComparison.FindDifference(value, readBack, scope) is { } member
-            ? $"{value.GetType().Name} does not survive serialization: {member} differs afterwards. Use public properties with setters "
-                + "and exact types, or another serializer. Mark a field that is only a cache with [NonSerialized]."
-            : null;
+        ObjectComparison.FindDifference(value, readBack, scope) is { } member ? DescribeLoss(value, member) : null;
+
+    public static string DescribeLoss(object value, string member) =>
+        $"{value.GetType().Name} does not survive serialization: {member} differs afterwards. Use public properties with setters "
+        + "and exact types, or another serializer. Mark a field that is only a cache with [NonSerialized].";
 
     /// <summary>Serializes an operation for messages and the journal.</summary>
     public static Operation Write(ExtendedActorSystem system, object operation)

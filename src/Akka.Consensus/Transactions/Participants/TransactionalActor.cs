@@ -1,5 +1,10 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Event;
+using Akka.Persistence;
 using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
@@ -9,30 +14,53 @@ namespace Akka.Consensus.Transactions;
 /// ever undone. From its vote until the decision, the actor holds the keys that the operation touches.
 /// Read-only operations can share a key.
 /// </summary>
-/// <typeparam name="TState">The type of the state. Prefer an immutable one: a mutable state is copied for each call.</typeparam>
+/// <typeparam name="TState">The type of the state. Prefer an immutable one: a mutable state is copied twice for a commit.</typeparam>
 /// <remarks>
 /// Each operation is applied once, even if its messages arrive several times. <see cref="IAtomicTransaction.ExecuteAsync"/> waits for a
 /// held key, and <see cref="IAtomicTransaction.CommitAsync"/> is aborted. Operations and results are stored in the journal, and the state
 /// in snapshots: use serializers that stay compatible for years.
 /// </remarks>
-/// <param name="initial">The state before the first operation.</param>
-public abstract partial class TransactionalActor<TState>(TState initial) : ParticipantActor(isOneJournal: true)
+public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActor<TState>
 {
-    // The undecided operations that change the state. Apply may change a mutable one, so that is deserialized for each call.
-    private readonly OrderedDictionary<TransactionId, Func<object>> _prepared = [];
+    private readonly EntityCore<TState> _core;
+    private readonly EntityCode<TState> _code;
+    private readonly EntitySnapshots<TState> _snapshots;
+    private readonly OperationAdapters _adapters;
 
-    // The states that result from the events being written, in order. The last of them is _next.
-    private readonly Queue<TState> _coming = new();
-    private TState _next = initial;
+    // The argument of the running call of the application, whose code may use the property State instead.
+    private (bool IsSet, TState State) _argument;
+    private Type? _ignoredEvent;
+    private bool _hasPersisted;
+
+    // Null until the first snapshot or event.
+    private bool? _hasBeginning;
+
+    /// <summary>Creates the actor.</summary>
+    /// <param name="initial">The state before the first operation.</param>
+    protected TransactionalActor(TState initial)
+        : base(isOneJournal: true)
+    {
+        _adapters = new OperationAdapters(this, Extension, Problems);
+        _code = new EntityCode<TState>(this, Wiring, Checks, _adapters);
+        _core = new EntityCore<TState>(Role, _code, initial);
+        _snapshots = new EntitySnapshots<TState>(this, _code, Wiring, new JournalScan(Context, this), Context.GetLogger());
+    }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
-    protected TState State { get; private set; } = initial;
+    protected TState State => _argument.IsSet ? _argument.State : _core.State;
 
     /// <summary>
     /// Whether <see cref="Check"/> or <see cref="Apply"/> may change the state in place. Return false to save the copies of a large state
-    /// whose type is mutable. A change in place then corrupts the state.
+    /// whose type is mutable. A change in place then corrupts the state. The default is
+    /// <c>akka.consensus.transactions.copy-mutable-state</c>.
     /// </summary>
-    protected virtual bool MayChangeStateInPlace => true;
+    protected virtual bool MayChangeStateInPlace => Wiring.Settings.CopiesMutableState;
+
+    /// <summary>
+    /// Decides whether a state that was read back from its snapshot equals the original. Only then is the snapshot stored. With null, the
+    /// default, all fields without <see cref="NonSerializedAttribute"/> are compared.
+    /// </summary>
+    protected virtual IEqualityComparer<TState>? SnapshotComparer => null;
 
     /// <summary>The tags of the events that <see cref="CommittedOperations"/> needs, for queries by tag. None by default.</summary>
     protected virtual IReadOnlyCollection<string> EventTags => [];
@@ -43,13 +71,21 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
     /// </summary>
     protected virtual bool KeepsEvents => EventTags.Count > 0;
 
-    private protected sealed override bool DeletesEvents => base.DeletesEvents && !KeepsEvents && _snapshotProblem is null;
+    private protected sealed override bool DeletesEvents => base.DeletesEvents && !KeepsEvents && _snapshots.Mismatch is null;
 
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    // Otherwise two transactions could each change what the other has read, and both commit (write skew).
-    private protected sealed override bool HoldsReads => true;
+    private protected sealed override bool AppliesFormerEvents =>
+        new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
+
+    bool IEntityActor<TState>.IsInSnapshot => IsInSnapshot;
+
+    bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
+
+    bool IEntityActor<TState>.MayOperationsInterfere => MayOperationsInterfere;
+
+    IEqualityComparer<TState>? IEntityActor<TState>.SnapshotComparer => SnapshotComparer;
 
     /// <summary>
     /// Returns the keys of the parts of the state that an operation reads or changes, such as an account number. They are held from the
@@ -77,6 +113,25 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
     /// <param name="operation">The operation.</param>
     protected virtual object? ResultOf(TState state, object operation) => null;
 
+    /// <summary>
+    /// Returns the state after an event that another persistent actor has stored under this persistence id. Override it when you convert
+    /// such an actor, or call <c>Persist</c>: return the state unchanged for those events. Otherwise the entity ignores the event, and
+    /// reports a problem. It must have no side effects.
+    /// </summary>
+    protected virtual TState ApplyFormerEvent(TState state, object formerEvent)
+    {
+        ArgumentNullException.ThrowIfNull(formerEvent);
+        _ignoredEvent ??= formerEvent.GetType();
+        return state;
+    }
+
+    /// <summary>
+    /// Returns the state for a snapshot that another persistent actor has stored under this persistence id. Override it when you convert
+    /// such an actor. Otherwise the entity refuses to start.
+    /// </summary>
+    protected virtual TState RestoreFormerSnapshot(object snapshot) => throw new EntityStateException(
+        $"Its snapshot is a {snapshot?.GetType()}, which this actor did not write. Override {nameof(RestoreFormerSnapshot)}.");
+
     /// <summary>Handles a message of the application, outside transactions. By default it is unhandled.</summary>
     protected override void OnMessage(object message) => Unhandled(message);
 
@@ -90,93 +145,142 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
     /// <returns>Whether the change is possible.</returns>
     protected bool TryChange(object operation, Action done, out string? reason)
     {
-        reason = Role.Keys.DescribeConflict([.. KeysOf(operation)], mayShare: false);
-        var vote = reason is null ? CheckNext(operation, out reason) : Vote.No;
-        if (vote == Vote.No)
+        if (!_core.TryChange(operation, out var change, out reason))
             return false;
-        if (vote == Vote.ReadOnly)
+        if (change is null)
         {
             WhenDurable(done); // nothing to apply, but the state that it read must become durable
             return true;
         }
 
-        var written = Write(operation); // an operation that cannot be stored is not applied
-        var stored = Reader(written);
-        reason = Operations.FindLoss(operation, stored(), ObjectComparison.Scope.Operation);
-        if (reason is not null)
-            return false;
-        var next = Try(ApplyTo, stored());
-        reason = TryWithPrepared(stored);
-        if (reason is not null)
-            return false;
-        Append(next);
-        Store(new Changed(written), () =>
+        Store(change, () =>
         {
-            State = _coming.Dequeue();
+            _core.Written(id: null);
             done();
         });
         return true;
     }
 
     /// <inheritdoc/>
-    protected sealed override void Prepare(TransactionId id, object operation)
+    protected sealed override void Prepare(TransactionId id, object operation) => _core.Prepare(Clock.Now, id, operation, Output);
+
+    /// <summary>Makes a durable decision visible in <see cref="State"/>, and releases its keys.</summary>
+    protected sealed override void Finish(TransactionId id, object operation, Decision decision) => _core.Written(id);
+
+    /// <inheritdoc/>
+    protected override bool AroundReceive(Receive receive, object message)
     {
-        string[] keys = [.. KeysOf(operation)];
-        if (!TryAcquire(id, keys, isWrite: false))
-            return;
-        var vote = CheckNext(operation, out var reason);
-        if (vote is not (Vote.Yes or Vote.ReadOnly))
-        {
-            CastVote(id, Vote.No, reason);
-            return;
-        }
-
-        if (vote == Vote.Yes && !TryAcquire(id, keys, isWrite: true))
-            return;
-        var (branch, after) = (Role.Find(id)!, _next);
-        var stored = Reader(branch.Operation);
-        if (vote == Vote.Yes)
-        {
-            after = Try(ApplyTo, stored()); // if it fails, it would also fail in each replay after a commit
-            if (TryWithPrepared(stored) is { } failure)
-            {
-                AwaitOthers(id, failure);
-                return;
-            }
-        }
-
-        var result = branch.Request is null ? null : WriteResult(branch.Transaction, ResultFrom(after, stored()));
-        Hold(id, keys, branch.Operation, isReadOnly: vote == Vote.ReadOnly);
-        Answer(id, vote, reason: null, result);
+        if (IsRecovering)
+            return _snapshots.Intercept(message, State) is not { } passed || base.AroundReceive(receive, passed);
+        if (message is WriteMessageSuccess { Persistent.Payload: var payload })
+            CheckPersisted(payload is Tagged tagged ? tagged.Payload : payload);
+        return base.AroundReceive(receive, message);
     }
 
-    private protected sealed override void Expect(FinishBranch finish)
-    {
-        _prepared.Remove(finish.Transaction.Id);
-        Append(finish is { Decision: Decision.Commit, IsReadOnly: false }
-            ? ApplyCommitted(Fold(_next), Read(finish.Operation), finish.Transaction.Id)
-            : _next);
-    }
+    private protected sealed override void Expect(FinishBranch finish) => _core.Expect(finish);
 
-    private protected sealed override void Do(FinishBranch finish)
-    {
-        Role.Keys.Release(finish.Transaction.Id);
-        State = _coming.Dequeue();
-    }
+    // The operation is not read: an aborted one may be unreadable.
+    private protected sealed override void Do(FinishBranch finish) => Finish(finish.Transaction.Id, finish.Operation, finish.Decision);
 
     private protected sealed override object ForJournal(IEvent stored) =>
         stored is Prepared or BranchDecided or Changed && EventTags is { Count: > 0 } tags ? new Tagged(stored, tags) : stored;
 
-    private void Append(TState next)
+    private protected sealed override void Replay(IEvent stored)
     {
-        _next = next;
-        _coming.Enqueue(next);
+        _hasBeginning ??= LastSequenceNr == 1;
+        _core.Recover(stored);
+        base.Replay(stored);
     }
 
-    private void Hold(TransactionId id, IEnumerable<string> keys, Operation operation, bool isReadOnly)
+    private protected sealed override void ReplayForeign(object stored)
     {
-        Role.Keys.Hold(id, keys, isShared: isReadOnly);
-        if (!isReadOnly)
-            _prepared[id] = Reader(operation);
+        _hasBeginning ??= LastSequenceNr == 1;
+        _core.Restore(_code.ApplyFormer(State, stored));
+    }
+
+    private protected sealed override void RestoreForeign(object snapshot) => BeginWith(_code.Fold(RestoreFormerSnapshot(snapshot)));
+
+    private protected sealed override void Restore(ParticipantCheckpoint kept)
+    {
+        BeginWith(_snapshots.Read(kept, ignoresFormerEvents: _ignoredEvent is not null));
+        if (_snapshots.IsAudited)
+            TakeSnapshotSoon();
+        _core.Recover(kept);
+        base.Restore(kept);
+    }
+
+    private protected sealed override ParticipantCheckpoint CreateCheckpoint()
+    {
+        // A snapshot would hide the problem, and the events that can repair it would be deleted.
+        if (HistoryProblem() is { } problem)
+            throw new InvalidOperationException(problem);
+        return base.CreateCheckpoint() with { State = _snapshots.Write(_core.Latest), IsVerified = true };
+    }
+
+    private protected sealed override (string? Problem, bool MayStart) CompleteRecovery()
+    {
+        _code.Replay = null;
+        _core.Start();
+        _hasBeginning ??= LastSequenceNr == 0;
+
+        // Release 0.5 has started entities without their first events, and their transactions must still be completed.
+        return (HistoryProblem() ?? _snapshots.FindProblem(State), _hasBeginning == true || HasOwnHistory);
+    }
+
+    IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);
+
+    Vote IEntityActor<TState>.Check(TState state, object operation, out string? reason)
+    {
+        (var vote, reason) = WithState(state, () => (Check(state, operation, out var given), given));
+        return vote;
+    }
+
+    TState IEntityActor<TState>.Apply(TState state, object operation) => WithState(state, () => Apply(state, operation));
+
+    TState IEntityActor<TState>.ApplyFormerEvent(TState state, object formerEvent) =>
+        WithState(state, () => ApplyFormerEvent(state, formerEvent));
+
+    object? IEntityActor<TState>.ResultOf(TState state, object operation) => WithState(state, () => ResultOf(state, operation));
+
+    private static string DescribeIgnored(Type type) => $"Its recovery ignores events that are not operations, such as {type}. "
+        + $"Override {nameof(ApplyFormerEvent)} to apply those of a former actor, and to return the state unchanged for those of Persist.";
+
+    private T WithState<T>(TState state, Func<T> call)
+    {
+        (var outer, _argument) = (_argument, (true, state));
+        try
+        {
+            return call();
+        }
+        finally
+        {
+            _argument = outer;
+        }
+    }
+
+    private void BeginWith(StateFold<TState> replay)
+    {
+        (_code.Replay, _hasBeginning) = (replay, true);
+        _core.Restore(replay.State);
+    }
+
+    private string? HistoryProblem()
+    {
+        if (_hasBeginning == true)
+            return _ignoredEvent is null ? _adapters.Problem : DescribeIgnored(_ignoredEvent);
+        return "Its first events were deleted, and no snapshot replaces them. Set SnapshotPluginId in its "
+            + "constructor to the store that has the snapshot, or use a new persistence id to begin with the initial state.";
+    }
+
+    /// <summary>Recovery cannot tell the application's event from a former actor's. That must not show only at the next start.</summary>
+    private void CheckPersisted(object? stored)
+    {
+        if (stored is null or IEvent || _hasPersisted)
+            return;
+        _hasPersisted = true;
+        Problems.Report($"{GetType().Name} calls Persist, which does not change its state. Recovery passes such events to "
+            + $"{nameof(ApplyFormerEvent)}, which must return the state unchanged. To change it, call {nameof(TryChange)}.", degrades: false);
+        if (!AppliesFormerEvents)
+            Checks.ReportState(DescribeIgnored(stored.GetType()));
     }
 }

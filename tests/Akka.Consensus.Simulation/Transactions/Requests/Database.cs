@@ -12,6 +12,9 @@ internal sealed class Database(RoleHost host, Prng random, long workMax) : Resou
 {
     private readonly OrderedDictionary<TransactionId, Access> _sessions = [];
     private readonly HashSet<TransactionId> _granted = [];
+    private WriteHistory _rows = new([]);
+
+    public override IReadOnlyList<(string Key, TransactionId Writer)> Writes => _rows.Items;
 
     protected override void Recover(ParticipantRole core)
     {
@@ -33,7 +36,7 @@ internal sealed class Database(RoleHost host, Prng random, long workMax) : Resou
     protected override void Finish(TransactionId id, Decision decision) => Later((core, _, effects) =>
     {
         if (decision == Decision.Commit && _sessions.TryGetValue(id, out var access))
-            Write(id, access);
+            _rows = _rows.Write(id, access);
         Close(id);
         Grant();
         core.Finish(id, effects);
@@ -52,7 +55,7 @@ internal sealed class Database(RoleHost host, Prng random, long workMax) : Resou
     {
         if (!Random.Percent(access.Refusals))
         {
-            core.Answer(now, id, Vote.Yes, reason: null, effects, result: Read(id, access));
+            core.Answer(now, id, Vote.Yes, reason: null, effects, result: _rows.Read(id, access));
             return;
         }
 

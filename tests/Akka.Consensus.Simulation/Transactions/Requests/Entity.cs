@@ -1,73 +1,99 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
-/// <summary>Uses its participant as <c>TransactionalActor</c> does: one journal, held keys, and a vote in the same step.</summary>
-internal sealed class Entity(RoleHost host, Prng random, int interference) : Resource(host, random)
+/// <summary>The shell and the application's code around an <see cref="EntityCore{TState}"/>. It takes part only in transactions.</summary>
+internal sealed class Entity(RoleHost host, Prng random, int interference, RequestCores cores)
+    : Resource(host, random), IEntityCode<WriteHistory>
 {
-    private readonly List<Participant> _undecided = [];
+    // A checkpoint has only the name of its state, which grows throughout a run.
+    private readonly Dictionary<string, WriteHistory> _saved = [];
+    private EntityCore<WriteHistory> _entity = null!;
+    private RequestProbe? _obstacle;
 
-    /// <summary>The state includes decisions that are not yet durable.</summary>
-    public override void Stepped(RoleHost role)
+    public override IReadOnlyList<(string Key, TransactionId Writer)> Writes => _entity.State.Items;
+
+    public bool MayInterfere => interference > 0;
+
+    public Func<object> ReaderOf(Operation operation) => () => Access.Of(operation);
+
+    public IReadOnlyList<string> KeysOf(object operation) => ((Access)operation).Keys;
+
+    public Operation? TryWrite(object operation, out string? reason)
     {
-        if (role != Host)
-            return;
-        foreach (var branch in _undecided.Where(b => b.Decision == Decision.Commit))
-            Write(branch.Transaction.Id, Access.Of(branch.Operation));
-        _undecided.RemoveAll(b => b.Decision is not null);
+        reason = "the oracles know only the writes of transactions";
+        return null;
+    }
+
+    public ITrial<WriteHistory> BeginTrial(WriteHistory state) => new Trial(this, state, interference);
+
+    public WriteHistory Commit(WriteHistory state, object operation, TransactionId? id) => state.Write(id!.Value, (Access)operation);
+
+    public override ParticipantCheckpoint CheckpointOf(ParticipantRole core)
+    {
+        var name = $"{_saved.Count}";
+        _saved[name] = _entity.Latest;
+        return core.CreateCheckpoint() with { State = new Operation(1, name, Value.Of("")) };
     }
 
     protected override void Recover(ParticipantRole core)
     {
-        Writes.Clear();
-        _undecided.Clear();
-        var operations = new Dictionary<TransactionId, Operation>();
-        foreach (var stored in Host.Disk.Durable)
+        _entity = cores.NewEntity(core, this);
+        var events = Host.Disk.Durable.ToList();
+        foreach (var stored in events.Skip(events.FindLastIndex(each => each is ParticipantCheckpoint)))
         {
-            if (stored is Prepared prepared)
-                operations[prepared.Transaction.Id] = prepared.Operation;
-            else if (stored is BranchDecided { Decision: Decision.Commit, Id: var id })
-                Write(id, Access.Of(operations[id]));
+            if (stored is ParticipantCheckpoint kept)
+                _entity.Restore(_saved[kept.State!.Manifest]);
+            _entity.Recover(stored);
         }
 
-        foreach (var branch in core.Branches.Where(b => b.IsInDoubt))
-            Hold(core, branch, Access.Of(branch.Operation));
+        _entity.Start();
+        Host.Expect = outcome =>
+        {
+            if (outcome is FinishBranch finish)
+                _entity.Expect(finish);
+        };
     }
 
     protected override void Prepare(TransactionId id, Access access) => Host.Call<ParticipantRole>((core, now, effects) =>
     {
-        if (!core.TryAcquire(now, id, access.Keys, isWrite: false, effects))
-            World.Probes.Hit(RequestProbe.KeyWasHeld);
-        else if (Random.Percent(access.Refusals))
-            core.Answer(now, id, Vote.No, $"{id} is refused", effects);
-        else if (access.IsWrite && !core.TryAcquire(now, id, access.Keys, isWrite: true, effects))
-            World.Probes.Hit(RequestProbe.WriterMetReaders);
-        else if (access.IsWrite && _undecided.Exists(b => !b.IsReadOnly) && Random.Percent(interference))
-            core.AwaitOthers(now, id, "it interferes with an operation on other keys", effects);
-        else
-            Accept(core, now, core.Find(id)!, access, effects);
+        var older = FindOlder(core, id, access);
+        _obstacle = RequestProbe.KeyWasHeld;
+        _entity.Prepare(now, id, access, effects);
+        if (_obstacle is { } probe)
+            World.Probes.Hit(probe);
+        else if (older is not null && core.Find(id) is { IsInDoubt: true })
+            World.Violate(RequestOracles.OldestFirst, $"{id} passes the older {older} at {Host.Name}");
     });
 
-    protected override void Finish(TransactionId id, Decision decision) => ((ParticipantRole)Host.Core!).Keys.Release(id);
+    protected override void Finish(TransactionId id, Decision decision) => _entity.Written(id);
 
-    private void Accept(ParticipantRole core, TimeSpan now, Participant branch, Access access, Effects effects)
+    private static TransactionId? FindOlder(ParticipantRole core, TransactionId id, Access access) => core.Queue.Claims
+        .Where(claim => claim.Branch.Request!.Timestamp < (core.Find(id)?.Request?.Timestamp ?? long.MaxValue))
+        .FirstOrDefault(older => (older.IsWrite || access.IsWrite) && older.Keys.Any(access.Keys.Contains))?.Branch.Transaction.Id;
+
+    private sealed class Trial(Entity entity, WriteHistory state, int interference) : ITrial<WriteHistory>
     {
-        var id = branch.Transaction.Id;
-        foreach (var older in core.Queue.Claims.Where(c => c.Branch.Request!.Timestamp < (branch.Request?.Timestamp ?? long.MaxValue)))
+        public Vote Check(object operation, out string? reason)
         {
-            if ((older.IsWrite || access.IsWrite) && older.Keys.Any(access.Keys.Contains))
-                World.Violate(RequestOracles.OldestFirst, $"{id} passes the older {older.Branch.Transaction.Id} at {Host.Name}");
+            var access = (Access)operation;
+            reason = entity.Random.Percent(access.Refusals) ? "it is refused" : null;
+            entity._obstacle = reason is null ? RequestProbe.WriterMetReaders : null;
+            return reason is not null ? Vote.No : access.IsWrite ? Vote.Yes : Vote.ReadOnly;
         }
 
-        Hold(core, branch, access);
-        core.Answer(now, id, access.IsWrite ? Vote.Yes : Vote.ReadOnly, reason: null, effects, holdsReads: true, Read(id, access));
-    }
+        public WriteHistory Apply(Func<object> operation) => state.Write(default, (Access)operation());
 
-    private void Hold(ParticipantRole core, Participant branch, Access access)
-    {
-        core.Keys.Hold(branch.Transaction.Id, access.Keys, isShared: !access.IsWrite);
-        _undecided.Add(branch);
+        public Operation? Run(Participant branch, Func<object> operation, bool isWrite)
+        {
+            entity._obstacle = null;
+            return state.Read(branch.Transaction.Id, (Access)operation());
+        }
+
+        public string? FindFailure(IReadOnlyList<IEnumerable<Func<object>>> sequences) =>
+            entity.Random.Percent(interference) ? "it interferes with an operation on other keys" : null;
     }
 }

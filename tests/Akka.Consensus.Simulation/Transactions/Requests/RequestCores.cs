@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 
 namespace Akka.Consensus.Simulation.Transactions.Requests;
@@ -6,6 +7,9 @@ namespace Akka.Consensus.Simulation.Transactions.Requests;
 /// <summary>Creates the cores of a run of requests: the product's own, or in a mutant one with a known bug.</summary>
 internal sealed class RequestCores
 {
+    public Func<ParticipantRole, IEntityCode<WriteHistory>, EntityCore<WriteHistory>> NewEntity { get; init; } =
+        (role, code) => new EntityCore<WriteHistory>(role, code, new([]));
+
     public Func<string, CommitSettings, bool, ParticipantRole> NewParticipant { get; init; } =
         (name, settings, isOneJournal) => new ParticipantRole(name, settings, isOneJournal);
 

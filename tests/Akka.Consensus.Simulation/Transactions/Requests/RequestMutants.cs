@@ -40,13 +40,14 @@ internal static class RequestMutants
         Storing("a refusal's receipt is not stored", change => change is Refused refused ? refused with { Receipt = null } : change),
         New("the digest is ignored", RequestOracles.TrueOutcome,
             new RequestCores { NewExecution = (request, deadline, settings) => new AnyDigest(request, deadline, settings) }),
+        .. EntityMutants.All.Select(mutant => New(mutant.Bug, RequestOracles.Serializable, mutant.Cores)),
     ];
 
     private static Mutant New(string bug, string oracle, RequestCores cores) =>
         new(bug, request => new RequestsRun(request, cores).Run(request.Seed), Seeds: 500, oracle);
 
     private static Mutant New(string bug, string oracle, Func<string, CommitSettings, bool, ParticipantRole> participant) =>
-        New(bug, oracle, new RequestCores { NewParticipant = participant });
+        New(bug, oracle, new RequestCores { NewParticipant = participant, NewEntity = EntityMutants.WithoutKeyInvariant });
 
     private static Mutant Holding(string bug, Predicate<Participant> holds) =>
         New(bug, RequestOracles.Serializable, (name, settings, isEntity) =>

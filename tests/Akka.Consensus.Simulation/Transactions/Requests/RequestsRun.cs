@@ -43,7 +43,7 @@ internal sealed class RequestsRun
         faults.Begin();
         _shop.Clients.ForEach(client => Repeat(Commit.ThinkMax, () => Submit(client)));
         _shop.Resources.ForEach(resource => Repeat(4 * Schedule.Second,
-            () => resource.Host.Call<ParticipantRole>((core, _, effects) => effects.Persist(core.CreateCheckpoint()))));
+            () => resource.Host.Call<ParticipantRole>((core, _, effects) => effects.Persist(resource.CheckpointOf(core)))));
         if (_plan.HasMoves && _plan.Databases < Commit.Participants)
         {
             var moves = new ParticipantMoves(_shop.Bank, Random)

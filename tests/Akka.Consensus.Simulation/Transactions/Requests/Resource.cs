@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Simulation.Kit;
@@ -10,7 +11,7 @@ internal abstract class Resource(RoleHost host, Prng random) : Observer
     public RoleHost Host => host;
 
     /// <summary>The committed writes, in order.</summary>
-    public List<(string Key, TransactionId Writer)> Writes { get; } = [];
+    public abstract IReadOnlyList<(string Key, TransactionId Writer)> Writes { get; }
 
     protected Prng Random => random;
 
@@ -30,14 +31,20 @@ internal abstract class Resource(RoleHost host, Prng random) : Observer
             Finish(finish.Transaction.Id, finish.Decision);
     }
 
+    public virtual ParticipantCheckpoint CheckpointOf(ParticipantRole core) => core.CreateCheckpoint();
+
     protected abstract void Recover(ParticipantRole core);
 
     protected abstract void Prepare(TransactionId id, Access access);
 
     protected abstract void Finish(TransactionId id, Decision decision);
+}
 
-    protected Operation Read(TransactionId id, Access access) =>
-        Access.Result(id, access.Keys.Select(key => Writes.Count(write => write.Key == key)));
+/// <summary>The state of a resource: its writes, in order.</summary>
+internal sealed record WriteHistory(ImmutableArray<(string Key, TransactionId Writer)> Items)
+{
+    public Operation Read(TransactionId id, Access access) =>
+        Access.Result(id, access.Keys.Select(key => Items.Count(write => write.Key == key)));
 
-    protected void Write(TransactionId id, Access access) => Writes.AddRange(access.Written.Select(key => (key, id)));
+    public WriteHistory Write(TransactionId id, Access access) => new(Items.AddRange(access.Written.Select(key => (key, id))));
 }

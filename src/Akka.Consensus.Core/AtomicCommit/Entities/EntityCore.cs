@@ -1,0 +1,187 @@
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus.Core.AtomicCommit.Entities;
+
+/// <summary>
+/// The rules of a participant whose state is in its own journal: strict two-phase locking, with changes deferred until the commit.
+/// The shell passes each stored event both to the role and to this class. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// Votes see <see cref="Latest"/>, which a crash can undo. That is safe because a vote follows those changes in the journal, and is sent
+/// only when it is durable. Everybody else sees <see cref="State"/>.
+/// </remarks>
+internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code, TState initial)
+{
+    // Each undecided write doubles the number of possible outcomes.
+    private const int MaxCombined = 3;
+
+    // The votes whose decisions are not in Latest. A read has no operation to apply.
+    private readonly OrderedDictionary<TransactionId, Func<object>?> _undecided = [];
+
+    // One state for each decision or change that is being written, in the journal's order. The last of them is Latest.
+    private readonly Queue<(TransactionId? Id, TState State)> _pending = new();
+
+    /// <summary>The state with all durable changes.</summary>
+    public TState State { get; private set; } = initial;
+
+    /// <summary>The state that also has the changes being written. A checkpoint stores this one.</summary>
+    public TState Latest { get; private set; } = initial;
+
+    /// <summary>Votes on an operation, or lets it wait. If the application throws, nothing is held and no vote was cast.</summary>
+    public void Prepare(TimeSpan now, TransactionId id, object operation, Effects effects)
+    {
+        // Only the check tells whether the operation writes, and the check must not read what an undecided write may change.
+        var keys = code.KeysOf(operation);
+        if (!TryAcquire(now, id, keys, isWrite: false, effects))
+            return;
+        var trial = BeginTrial();
+        var vote = trial.Check(operation, out var reason);
+        if (vote is not (Vote.Yes or Vote.ReadOnly))
+        {
+            role.Answer(now, id, Vote.No, reason, effects);
+            return;
+        }
+
+        var isWrite = vote == Vote.Yes;
+        if (isWrite && !TryAcquire(now, id, keys, isWrite: true, effects))
+            return;
+        var branch = role.Find(id)!;
+        var stored = code.ReaderOf(branch.Operation);
+        var result = trial.Run(branch, stored, isWrite); // if it fails, it would also fail in each replay after a commit
+        if (isWrite && FindInterference(trial, stored) is { } failure)
+        {
+            role.AwaitOthers(now, id, failure, effects);
+            return;
+        }
+
+        Invariant.Require(!_undecided.ContainsKey(id), "An entity votes once in a transaction.");
+        Invariant.Require(AreFree(keys, isWrite), "A key has one undecided writer, or only readers.");
+        Hold(id, keys, stored, isWrite);
+
+        // Reads are held too. Otherwise two transactions could each change what the other has read, and both commit (write skew).
+        role.Answer(now, id, vote, reason: null, effects, holdsReads: true, result);
+    }
+
+    /// <summary>Changes the state outside any transaction.</summary>
+    /// <param name="operation">The operation.</param>
+    /// <param name="change">The event to store, and then to report with <see cref="Written"/>; null if nothing changes.</param>
+    /// <param name="reason">Why the change is refused.</param>
+    public bool TryChange(object operation, out Changed? change, out string? reason)
+    {
+        change = null;
+        reason = role.Keys.DescribeConflict(code.KeysOf(operation), mayShare: false);
+        if (reason is not null)
+            return false;
+        var trial = BeginTrial();
+        var vote = trial.Check(operation, out reason);
+        if (vote is Vote.No or Vote.ReadOnly)
+            return vote == Vote.ReadOnly;
+        if (code.TryWrite(operation, out reason) is not { } written)
+            return false;
+        var stored = code.ReaderOf(written);
+        var next = trial.Apply(stored);
+        reason = FindInterference(trial, stored);
+        if (reason is not null)
+            return false;
+        Append(id: null, next);
+        change = new Changed(written);
+        return true;
+    }
+
+    /// <summary>A decision is being written. Call it before the next vote, because the role already treats the keys as free.</summary>
+    public void Expect(FinishBranch finish)
+    {
+        var (id, isCommit) = (finish.Transaction.Id, finish.Decision == Decision.Commit);
+        var hasVoted = _undecided.Remove(id, out var write);
+        Invariant.Require(hasVoted || !isCommit, "A commit follows its vote, once.");
+        Append(id, isCommit && write is not null ? code.Commit(Latest, write(), id) : Latest);
+    }
+
+    /// <summary>The decision of a transaction is durable, or without an id a change.</summary>
+    public void Written(TransactionId? id)
+    {
+        Invariant.Require(_pending.TryPeek(out var oldest) && oldest.Id == id, "Each pending write has one state, in the journal's order.");
+        State = _pending.Dequeue().State;
+        if (id is { } decided)
+            role.Keys.Release(decided);
+    }
+
+    /// <summary>In recovery: continues with the state of a snapshot, or with that after another actor's event.</summary>
+    public void Restore(TState state)
+    {
+        Invariant.Require(_pending.Count == 0, "Nothing is written during recovery.");
+        State = Latest = state;
+    }
+
+    /// <summary>Replays an event, or the votes of the checkpoint with which recovery begins.</summary>
+    public virtual void Recover(IEvent stored)
+    {
+        switch (stored)
+        {
+            case ParticipantCheckpoint kept:
+                Invariant.Require(_undecided.Count == 0, "A checkpoint precedes all recovered votes.");
+                foreach (var branch in kept.Branches.Where(b => b.Decision is null))
+                    RecoverVote(branch.Transaction.Id, branch.Operation, branch.IsReadOnly);
+                break;
+            case Prepared prepared:
+                RecoverVote(prepared.Transaction.Id, prepared.Operation, prepared.IsReadOnly);
+                break;
+            case BranchDecided decided when _undecided.Remove(decided.Id, out var write):
+                role.Keys.Release(decided.Id);
+                if (decided.Decision == Decision.Commit && write is not null)
+                    Restore(code.Commit(State, write(), decided.Id));
+                break;
+            case Changed changed:
+                Restore(code.Commit(State, code.ReaderOf(changed.Operation)(), id: null));
+                break;
+        }
+    }
+
+    /// <summary>Ends the recovery. If the journal has lost the decision of a forgotten transaction, nothing else frees its keys.</summary>
+    public void Start()
+    {
+        foreach (var id in _undecided.Keys.Where(id => role.Find(id) is null).ToList())
+        {
+            _undecided.Remove(id);
+            role.Keys.Release(id);
+        }
+    }
+
+    protected virtual bool TryAcquire(TimeSpan now, TransactionId id, IReadOnlyList<string> keys, bool isWrite, Effects effects) =>
+        role.TryAcquire(now, id, keys, isWrite, effects);
+
+    protected virtual ITrial<TState> BeginTrial() => code.BeginTrial(Latest);
+
+    /// <summary>Not required of recovered votes, because a later release may give their operations other keys.</summary>
+    protected virtual bool AreFree(IReadOnlyList<string> keys, bool isWrite) =>
+        !keys.SelectMany(key => role.Keys.HoldersOf(key, mayShare: !isWrite)).Any(_undecided.ContainsKey);
+
+    protected virtual void Hold(TransactionId id, IReadOnlyList<string> keys, Func<object> operation, bool isWrite)
+    {
+        role.Keys.Hold(id, keys, isShared: !isWrite);
+        _undecided[id] = isWrite ? operation : null;
+    }
+
+    private void RecoverVote(TransactionId id, Operation operation, bool isReadOnly)
+    {
+        var stored = code.ReaderOf(operation);
+        Hold(id, code.KeysOf(stored()), stored, isWrite: !isReadOnly);
+    }
+
+    private void Append(TransactionId? id, TState next)
+    {
+        Latest = next;
+        _pending.Enqueue((id, next));
+    }
+
+    /// <summary>Each undecided write may be committed before this operation, after it, or never.</summary>
+    private string? FindInterference(ITrial<TState> trial, Func<object> operation)
+    {
+        if (!code.MayInterfere || _undecided.Values.OfType<Func<object>>().ToList() is not [_, ..] writes)
+            return null;
+        var subsets = writes.Count > MaxCombined
+            ? [writes]
+            : Enumerable.Range(1, (1 << writes.Count) - 1).Select(bits => writes.Where((_, i) => (bits & (1 << i)) != 0));
+        return trial.FindFailure([.. subsets.SelectMany(others => new[] { others.Append(operation), others.Prepend(operation) })]);
+    }
+}

@@ -1,0 +1,35 @@
+namespace Akka.Consensus.Core.AtomicCommit.Entities;
+
+/// <summary>The application's side of an entity. No call changes the state that it is given.</summary>
+internal interface IEntityCode<TState>
+{
+    /// <summary>Whether operations on different keys can make each other fail.</summary>
+    bool MayInterfere { get; }
+
+    /// <summary>The application may change an operation, so each call of the result returns an unused one.</summary>
+    Func<object> ReaderOf(Operation operation);
+
+    /// <summary>Serializes a change outside any transaction; null if it must be refused.</summary>
+    Operation? TryWrite(object operation, out string? reason);
+
+    IReadOnlyList<string> KeysOf(object operation);
+
+    ITrial<TState> BeginTrial(TState state);
+
+    /// <summary>Returns the state after an operation that can no longer be refused. A change outside a transaction has no id.</summary>
+    TState Commit(TState state, object operation, TransactionId? id);
+}
+
+/// <summary>Tries operations before a vote. Each call begins with the same state.</summary>
+internal interface ITrial<out TState>
+{
+    Vote Check(object operation, out string? reason);
+
+    TState Apply(Func<object> operation);
+
+    /// <summary>Applies the operation if it is a write, and returns the branch's result; null for none.</summary>
+    Operation? Run(Participant branch, Func<object> operation, bool isWrite);
+
+    /// <summary>Why one of these sequences of operations cannot be applied; null if all can.</summary>
+    string? FindFailure(IReadOnlyList<IEnumerable<Func<object>>> sequences);
+}

@@ -1,0 +1,125 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Event;
+using Akka.Persistence;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>
+/// Verifies the state in an entity's snapshots. A new one is read back before it is stored. Releases up to 0.5 did not do that, so one of
+/// theirs is held back until the events before it are replayed.
+/// </summary>
+internal sealed class EntitySnapshots<TState>(IEntityActor<TState> actor, EntityCode<TState> code, ParticipantWiring wiring,
+    JournalScan scan, ILoggingAdapter log)
+{
+    private (SnapshotAudit Events, StateFold<TState> Fold)? _audit;
+    private bool _isUnverified;
+
+    /// <summary>Null unless an old snapshot and its events differ for an unknown reason.</summary>
+    public string? Mismatch { get; private set; }
+
+    /// <summary>Whether an old snapshot has been checked, so that a new one would save the next check.</summary>
+    public bool IsAudited { get; private set; }
+
+    /// <returns>The message for Akka's recovery; null for none.</returns>
+    public object? Intercept(object message, TState initial)
+    {
+        if (scan.IsRunning)
+            return scan.Intercept(message);
+        if (message is not LoadSnapshotResult { Snapshot.Snapshot: ParticipantCheckpoint { IsVerified: false } } old)
+            return message;
+        var fold = code.Fold(initial);
+        var events = new SnapshotAudit(operation => fold.Add(actor.Apply, wiring.Read(operation)),
+            former => fold.Add(actor.ApplyFormerEvent, former));
+        _audit = (events, fold);
+        scan.Begin(old.Snapshot.Metadata.SequenceNr, events.Add, unreadable =>
+        {
+            events.Failure ??= unreadable;
+            return old;
+        });
+        return null;
+    }
+
+    /// <exception cref="InvalidOperationException">The state does not survive serialization.</exception>
+    public Operation Write(TState state)
+    {
+        var written = wiring.Write(state!);
+        return FindDifference(state, (TState)wiring.Read(written)) is { } member
+            ? throw new InvalidOperationException($"{Operations.DescribeLoss(state!, member)} If the difference does not matter, "
+                + "override SnapshotComparer.")
+            : written;
+    }
+
+    /// <summary>
+    /// Returns the state with which the replay begins. That of the events replaces an old snapshot only if the cause of a difference is
+    /// known. Otherwise Apply may have changed since, and the snapshot is right.
+    /// </summary>
+    public StateFold<TState> Read(ParticipantCheckpoint kept, bool ignoresFormerEvents)
+    {
+        var stored = (TState)wiring.Read(kept.State
+            ?? throw new EntityStateException($"The snapshot of {actor.PersistenceId} has no state, so this actor did not write it."));
+        var restored = new StateFold<TState>(stored, isProtected: false);
+        if (_audit is not var (events, fold))
+            return restored;
+        _audit = null;
+        if (events.Reached < actor.LastSequenceNr)
+        {
+            _isUnverified = true;
+            if (events.Failure is { } failure)
+                log.Warning("{0} cannot compare its snapshot with the events before it: {1}", actor.PersistenceId, failure.Message);
+        }
+        else if (FindDifference(fold.State, stored) is not { } member)
+        {
+            IsAudited = true;
+        }
+        else if ((events.HasFormerEvents && !ignoresFormerEvents) || IsLossyCopy(fold.State, stored))
+        {
+            log.Warning("{0} recovers from its events, because its snapshot is incomplete: {1} differs.", actor.PersistenceId, member);
+            IsAudited = true;
+            return fold;
+        }
+        else
+        {
+            Mismatch = $"Its snapshot and its events give different states: {member} differs. Unless a change of Apply explains "
+                + "that, stop the actor and delete its snapshots, so that it recovers from its events.";
+        }
+
+        return restored;
+    }
+
+    /// <summary>What may be wrong with the recovered state; null if nothing is.</summary>
+    public string? FindProblem(TState recovered)
+    {
+        try
+        {
+            if (_isUnverified)
+                Write(recovered);
+            return Mismatch;
+        }
+        catch (Exception unfit)
+        {
+            return "Its snapshot may have lost data, and the earlier events cannot be replayed. Compare its state with a backup. "
+                + unfit.Message;
+        }
+    }
+
+    private string? FindDifference(TState state, TState other)
+    {
+        if (actor.SnapshotComparer is { } comparer)
+            return comparer.Equals(state, other) ? null : "what SnapshotComparer compares";
+        return ObjectComparison.FindDifference(state, other,
+            actor.MayChangeStateInPlace ? ObjectComparison.Scope.MutableState : ObjectComparison.Scope.State);
+    }
+
+    /// <summary>Whether serialization alone turns the replayed state into the stored one.</summary>
+    private bool IsLossyCopy(TState replayed, TState stored)
+    {
+        try
+        {
+            return FindDifference((TState)wiring.Read(wiring.Write(replayed!)), stored) is null;
+        }
+        catch (Exception)
+        {
+            return false;
+        }
+    }
+}

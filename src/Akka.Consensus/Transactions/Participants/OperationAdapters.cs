@@ -1,0 +1,43 @@
+using Akka.Consensus.Actors;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>
+/// Reports event adapters that are bound to an entity's operations. The journal never calls them, because an operation is a part of an
+/// event. Calling them in a replay would apply another operation than the one that the entity has voted on.
+/// </summary>
+internal sealed class OperationAdapters(Eventsourced actor, PersistenceExtension persistence, ParticipantProblems problems)
+{
+    private EventAdapters? _adapters;
+
+    /// <summary>Null unless an adapter would have converted a replayed operation.</summary>
+    public string? Problem { get; private set; }
+
+    public void Check(object operation)
+    {
+        _adapters ??= persistence.AdaptersFor(actor.JournalPluginId);
+        var adapter = _adapters.Get(operation.GetType());
+        if (adapter is IdentityEventAdapter || Problem is not null)
+            return;
+        var ignored = $"The event adapter for {operation.GetType()} is not applied to operations of transactions. Convert them in the "
+            + "serializer or in Apply, tag them with EventTags, and remove the adapter's binding.";
+        problems.Report(ignored, degrades: false);
+        if (actor.IsRecovering && Converts(adapter, operation))
+            Problem = ignored;
+    }
+
+    private static bool Converts(IEventAdapter adapter, object operation)
+    {
+        try
+        {
+            return adapter.FromJournal(ObjectCopy.Of(operation), adapter.Manifest(operation)).Events.ToList() is not [var only]
+                || ObjectComparison.FindDifference(operation, only, ObjectComparison.Scope.State) is not null;
+        }
+        catch (Exception)
+        {
+            return false; // it reads only what its own ToJournal has written
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Internals;
+using Akka.Event;
+using Akka.Persistence;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Finds the setups in which a participant would lose a vote or miss a decision, and reports its problems to health.</summary>
+internal sealed class ParticipantChecks(IActorContext context, IPersistentIdentity actor, ParticipantRole role, ILoggingAdapter log)
+{
+    private static readonly TimeSpan ProblemLifetime = TimeSpan.FromMinutes(5);
+
+    public ParticipantProblems Problems { get; } = ParticipantProblems.Of(context.System);
+
+    private string Id => actor.PersistenceId;
+
+    public void ReportFailure(Exception cause) =>
+        Report(Id, $"The participant {Id} cannot recover. {cause.Message}", isPermanent: cause is EntityStateException);
+
+    /// <summary>Logs a problem, which degrades health until the participant recovers without one.</summary>
+    public void ReportState(string problem, bool mayStart = true) =>
+        LogAndReport(Id, $"The participant {Id} {(mayStart ? "may have a wrong state" : "refuses to start")}. {problem}");
+
+    /// <summary>The journal has no trace of this loss, so a recovery must not end the report.</summary>
+    public void ReportLostVote(TransactionId id) => LogAndReport($"{Id}\nvote",
+        $"Transaction {id} was committed, but the journal of {Id} has lost its vote. Check that the operation was applied, and that "
+        + "the journal is durable and the same on all nodes. Then restart this process to end the report.");
+
+    /// <summary>Another name alone is no problem: an actor may have a new address, and a region a new name.</summary>
+    public void CheckOwners(VoteOwners owners)
+    {
+        var other = role.Branches.Select(b => owners.RivalIn(b.Transaction)).FirstOrDefault(rival => rival is not null);
+        if ((other ?? (IsOfSameRegion(owners.Latest) ? owners.Latest : null)) is { } owner)
+        {
+            LogAndReport($"{Id}\nowner", $"The journal of {Id} has a vote of {owner}, but {role.StableName ?? $"{context.Self.Path}"} "
+                + "has recovered from it. Give each participant its own persistence id. If the database ignores case, accents or trailing "
+                + "spaces, use a binary collation or normalize the entity ids.");
+        }
+    }
+
+    // EnlistEntity cannot try the extractor with the application's other messages.
+    public void CheckShard()
+    {
+        if (MovableParticipants.IsInOtherShard(context.Self))
+        {
+            Problems.Report($"The message extractor of {MovableParticipants.RouteOf(role.StableName!)} sends transactions and other "
+                + "messages to different shards, so an entity can run twice. Let ShardId depend only on the entity id.", degrades: true);
+        }
+    }
+
+    /// <returns>Whether the recovered state may be used.</returns>
+    public bool CheckJournal(bool hasGaps)
+    {
+        var config = context.System.Settings.Config;
+        var plugin = actor.JournalPluginId is [_, ..] own ? own : config.GetString("akka.persistence.journal.plugin");
+        var type = config.GetString($"{plugin}.class", "");
+        if (type.Contains("MemoryJournal", StringComparison.Ordinal))
+        {
+            role.MayHaveLostVotes = true;
+            Problems.Report($"{ParticipantProblems.InMemoryJournal} {plugin}. After a restart, a committed transaction can be applied only "
+                + "in part. Set akka.persistence.journal.plugin to a durable journal.", degrades: true);
+        }
+        else if (type.Contains("RedisJournal", StringComparison.Ordinal))
+        {
+            var unfenced = $"The journal {plugin} accepts a repeated sequence number, so two instances of a participant can both vote. "
+                + ReplayCheck.FencingRemedy;
+            Problems.Report(unfenced, degrades: false);
+            Report($"{plugin}\njournal", $"The participant {Id} is not fenced. {unfenced}", isPermanent: true);
+        }
+
+        if (role.StableName is null || ReplayFilterCheck.FindProblem(config, plugin) is not { } problem)
+            return true;
+        Problems.Report(problem, degrades: true);
+        if (hasGaps)
+            LogAndReport(Id, $"{Id} is stopping, because some of its events were not replayed. {problem}");
+        return !hasGaps;
+    }
+
+    public void CheckEnlistment(Transaction transaction)
+    {
+        if (role.StableName is { } name && role.NameIn(transaction) != name)
+        {
+            Problems.Report($"A transaction has enlisted {MovableParticipants.RouteOf(name)} by an actor path. If the actor moves after "
+                + "its vote, the decision never reaches it. Use EnlistEntity or EnlistSingleton.", degrades: false);
+        }
+    }
+
+    /// <summary>The application has deleted events.</summary>
+    public void CheckDeletion()
+    {
+        if (role.StableName is { } name)
+        {
+            Problems.Report($"{MovableParticipants.RouteOf(name)} deletes its events, which keep a former instance from voting. "
+                + "Remove the call of DeleteMessages.", degrades: false);
+        }
+    }
+
+    private bool IsOfSameRegion(string? other) => other is not null && role.StableName is { } name && other != name
+        && MovableParticipants.RouteOf(other) == MovableParticipants.RouteOf(name);
+
+    private void LogAndReport(string key, string problem)
+    {
+        Report(key, problem, isPermanent: true);
+        log.Error("{0}", problem);
+    }
+
+    /// <summary>
+    /// A recovery on another node does not clear the report here. So the report ends with the entity's shard. It expires if nothing here
+    /// would show its end: a singleton may have moved, and after an outage nobody may call an entity again.
+    /// </summary>
+    private void Report(string key, string problem, bool isPermanent)
+    {
+        var (self, shard, since) = (context.Self, MovableParticipants.ShardOf(context.Self), Clock.Now);
+        var owner = shard ?? context.Parent;
+        var expires = role.StableName is not null && (shard is null || !isPermanent);
+        Problems.ReportEntity(key, problem,
+            isOver: () => owner.HasStopped() || (expires && self.HasStopped() && Clock.Now - since > ProblemLifetime));
+    }
+}

@@ -1,0 +1,143 @@
+using Akka.Consensus.Core;
+using Akka.Event;
+using Akka.Persistence;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>
+/// Writes a participant's snapshots, and handles the responses of its stores. Akka's methods for snapshots and deletions cannot be
+/// overridden, so a response is the first sign that the application has called one. A new snapshot then repairs what recovery needs.
+/// </summary>
+internal sealed class SnapshotWriter
+{
+    private const string NoStore = "Set akka.persistence.snapshot-store.plugin to a durable store.";
+
+    private readonly Eventsourced _actor;
+    private readonly ParticipantChecks _checks;
+    private readonly ILoggingAdapter _log;
+    private readonly bool _hasStore;
+    private long? _saving;
+    private long? _deleting;
+
+    // The application has deleted the events up to this number.
+    private long _deleted;
+
+    public SnapshotWriter(Eventsourced actor, int? interval, Func<bool> deletesEvents, ParticipantChecks checks, ILoggingAdapter log)
+    {
+        (_actor, _checks, _log, _hasStore) = (actor, checks, log, interval is not null);
+        Plan = new ParticipantSnapshots(interval, DeleteEvents, actor.DeleteSnapshots);
+
+        void DeleteEvents(long upTo)
+        {
+            if (!deletesEvents())
+                return;
+            _deleting = upTo;
+            actor.DeleteMessages(upTo);
+        }
+    }
+
+    public ParticipantSnapshots Plan { get; }
+
+    /// <summary>Whether all history is a former actor's. Its class may still run on other nodes, and cannot read a checkpoint.</summary>
+    public bool IsConverting { get; set; }
+
+    /// <summary>
+    /// Captures the state that results from all events stored so far, and writes it when the last of them is durable, under that event's
+    /// sequence number.
+    /// </summary>
+    public void Take(Func<IEvent> capture, Action<Action> whenDurable)
+    {
+        try
+        {
+            var kept = capture();
+            whenDurable(() =>
+            {
+                _saving = _actor.SnapshotSequenceNr;
+                _actor.SaveSnapshot(kept);
+            });
+        }
+        catch (Exception unfit)
+        {
+            _log.Warning("{0} keeps its events instead of taking a snapshot. {1}", _actor.PersistenceId, unfit.Message);
+            Fail(unfit.Message);
+        }
+    }
+
+    /// <returns>False if the message is for the application.</returns>
+    public bool Handle(object message)
+    {
+        switch (message)
+        {
+            // Of two responses with one number, the second counts as the application's. So the last write is always a checkpoint.
+            case SaveSnapshotSuccess saved when saved.Metadata.SequenceNr == _saving:
+                _saving = null;
+                Plan.Saved(saved.Metadata);
+                return true;
+            case SaveSnapshotSuccess saved:
+                Repair(isNewestLost: saved.Metadata.SequenceNr == Plan.Durable);
+                return true;
+            case SaveSnapshotFailure failure:
+                _log.Warning("{0} could not store a snapshot, and keeps its events: {1}", _actor.PersistenceId, failure.Cause.Message);
+                if (failure.Metadata.SequenceNr == _saving)
+                    Fail(failure.Cause.Message);
+                else
+                    Repair(isNewestLost: failure.Metadata.SequenceNr == Plan.Durable); // Akka deletes the snapshot of that number
+                return true;
+            case DeleteMessagesSuccess deleted when deleted.ToSequenceNr == _deleting:
+                _deleting = null;
+                Plan.Swept();
+                return true;
+            case DeleteMessagesSuccess deleted:
+                OnApplicationDeleted(deleted.ToSequenceNr);
+                return true;
+            case DeleteMessagesFailure failure:
+                WarnOfRetry("events", failure.Cause);
+                Plan.NotSwept();
+                return true;
+            case DeleteSnapshotsSuccess deleted:
+                if (Plan.Durable > 0 && deleted.Criteria.MaxSequenceNr >= Plan.Durable)
+                    Repair(isNewestLost: true);
+                return true;
+            case DeleteSnapshotSuccess deleted when deleted.Metadata.SequenceNr == Plan.Durable:
+                Repair(isNewestLost: true);
+                return false;
+            case DeleteSnapshotsFailure failure:
+                WarnOfRetry("snapshots", failure.Cause);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private void OnApplicationDeleted(long upTo)
+    {
+        _checks.CheckDeletion();
+        if (upTo <= Plan.Durable || IsConverting)
+            return;
+        _deleted = Math.Max(_deleted, upTo);
+        if (_hasStore)
+            Repair(isNewestLost: false);
+        else
+            Fail(NoStore);
+    }
+
+    private void Repair(bool isNewestLost)
+    {
+        if (!IsConverting)
+            Plan.Demand(isNewestLost);
+    }
+
+    private void Fail(string cause)
+    {
+        _saving = null;
+        Plan.Failed();
+        if (_deleted > Plan.Durable)
+        {
+            _checks.ReportState($"It has deleted its events up to {_deleted}, and no snapshot with its votes replaces them. Remove the "
+                + $"call of DeleteMessages, and restore the events from a backup. {cause}");
+        }
+    }
+
+    private void WarnOfRetry(string what, Exception cause) =>
+        _log.Warning("{0} could not delete old {1}, and will retry after the next snapshot: {2}", _actor.PersistenceId, what, cause.Message);
+}

@@ -1,0 +1,89 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>The calls before one vote. They share one copy of a mutable state, until one of them changes it.</summary>
+internal sealed class StateTrial<TState>(IEntityActor<TState> actor, ParticipantWiring wiring, Func<StateFold<TState>> copy)
+    : ITrial<TState>
+{
+    private StateFold<TState> _fold = copy();
+
+    public Vote Check(object operation, out string? reason)
+    {
+        (var vote, reason) = Try((state, argument) => (actor.Check(state, argument, out var given), given), operation);
+        return vote;
+    }
+
+    public TState Apply(Func<object> operation) => Try(state => actor.Apply(state, operation()));
+
+    public Operation? Run(Participant branch, Func<object> operation, bool isWrite) => wiring.WriteResult(branch.Transaction, Try(state =>
+    {
+        var after = isWrite ? actor.Apply(state, operation()) : state;
+        return branch.Request is null ? null : actor.ResultOf(after, operation());
+    }));
+
+    public string? FindFailure(IReadOnlyList<IEnumerable<Func<object>>> sequences)
+    {
+        // If nothing is changed in place, the sequences cannot affect each other, and one search for changes serves them all.
+        if (!_fold.IsCopyChanged)
+        {
+            var failure = Try(state => FirstFailure(sequence => FailureOf(state, sequence)));
+            if (!_fold.IsCopyChanged)
+                return failure;
+        }
+
+        return FirstFailure(sequence => Try(state => FailureOf(state, sequence)));
+
+        string? FirstFailure(Func<IEnumerable<Func<object>>, string?> run) => sequences.Select(run).OfType<string>().FirstOrDefault();
+    }
+
+    private string? FailureOf(TState state, IEnumerable<Func<object>> sequence)
+    {
+        try
+        {
+            foreach (var operation in sequence)
+                state = actor.Apply(state, operation());
+            return null;
+        }
+        catch (Exception failure)
+        {
+            return $"{actor.PersistenceId} cannot apply the operation together with those of its undecided transactions: {failure.Message}";
+        }
+    }
+
+    private T Try<T>(Func<TState, T> function) => Try((state, _) => function(state), argument: "");
+
+    /// <exception cref="EntityStateException">The actor's state was changed after all, so the actor must recover.</exception>
+    private T Try<T>(Func<TState, object, T> function, object argument)
+    {
+        if (_fold.IsCopyChanged)
+            _fold = copy();
+        var result = default(T)!;
+        try
+        {
+            _fold.Add((state, given) =>
+            {
+                result = function(state, given);
+                return state;
+            }, argument);
+        }
+        catch (Exception failure) when (failure is not EntityStateException)
+        {
+            RequireIntact();
+            throw;
+        }
+
+        RequireIntact();
+        return result;
+    }
+
+    private void RequireIntact()
+    {
+        if (_fold.IsFirstChanged)
+        {
+            throw new EntityStateException($"{actor.PersistenceId} has changed its state in place, but not an equal copy of it. "
+                + "Return a new state from Apply, or compare the objects in the state by value.");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
+using Akka.Persistence;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>Drives one transactional actor, and its stores.</summary>
+public abstract class EntitySpec(TransactionNode node) : IClassFixture<TransactionNode>
+{
+    private protected static readonly Rules<long> Sum = new(0, (sum, move) => sum + move.Amount, sum => sum);
+    private protected static readonly Rules<long> Converted = Sum with { Former = (sum, former) => sum + ((PayIn)former).Amount };
+
+    private protected TransactionNode Node => node;
+
+    private protected string Id { get; } = $"entity-{Guid.NewGuid():N}";
+
+    private protected IActorRef Actor { get; set; } = null!;
+
+    private protected ExtendedActorSystem System => (ExtendedActorSystem)Node.System;
+
+    private protected string? Problem =>
+        ParticipantProblems.Of(System).Degrading.FirstOrDefault(p => p.Contains(Id, StringComparison.Ordinal));
+
+    private protected async Task StartAsync<T>(Rules<T> rules)
+    {
+        if (Actor is not null)
+            await Node.CrashAsync(Actor);
+        Actor = System.ActorOf(rules.PropsOf(Id), Id);
+    }
+
+    private protected Task<long> BalanceAsync() => Actor.Ask<long>("balance", Patience);
+
+    private protected Task<string> ChangeAsync(long amount) => Actor.Ask<string>(new Move("change", amount), Patience);
+
+    private protected async Task AssertHealthyAsync<T>(Rules<T> rules, long balance)
+    {
+        await StartAsync(rules);
+        Assert.Equal(balance, await BalanceAsync());
+        Assert.Null(Problem);
+    }
+
+    private protected async Task AssertStopsAsync(string problem)
+    {
+        await Task.WhenAny(Actor.WatchAsync(), BalanceAsync());
+        Assert.Matches(problem, Problem);
+        await Actor.WatchAsync().WaitAsync(Patience);
+    }
+
+    /// <returns>Decides the transaction by another participant's vote, and waits until the entity has stored the decision.</returns>
+    private protected async Task<Func<Vote, Task>> PrepareAsync(string key, long amount)
+    {
+        var gate = System.ActorOf(Props.Create<Gate>(Id + key));
+        var transaction = Node.Begin(new(), (Actor, new Move(key, amount)), (gate, "wait"));
+        _ = transaction.CommitAsync(Patience);
+        await UntilAsync(() => Events() > 0);
+        return vote =>
+        {
+            gate.Tell(vote);
+            return UntilAsync(() => Events() > 1);
+        };
+
+        long Events() => (long)Node.Execute(
+            $"SELECT count(*) FROM journal WHERE persistence_id = '{Id}' AND instr(message, CAST('{transaction.Id}' AS BLOB))")!;
+    }
+
+    private protected Changed Change(long amount) => new(Operations.Write(System, new Move("", amount)));
+
+    private protected void DeleteFirstEvent() =>
+        Node.Execute($"DELETE FROM journal WHERE persistence_id = '{Id}' AND sequence_number = 1");
+
+    private protected async Task StoreAsync(params object[] events)
+    {
+        var writer = System.ActorOf(Props.Create<JournalWriterActor>(Id));
+        foreach (var each in events)
+            await writer.Ask<string>(each, Patience);
+    }
+
+    private protected Task<SaveSnapshotSuccess> StoreSnapshotAsync(long sequenceNr, object snapshot) =>
+        Persistence.Persistence.Instance.Apply(System).SnapshotStoreFor("")
+            .Ask<SaveSnapshotSuccess>(new SaveSnapshot(new SnapshotMetadata(Id, sequenceNr, DateTime.UtcNow), snapshot), Patience);
+}

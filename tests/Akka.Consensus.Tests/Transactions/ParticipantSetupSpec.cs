@@ -1,0 +1,116 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Inspection;
+using Akka.Consensus.Tests.Clustering;
+using Akka.Consensus.Tests.Hosting;
+using Akka.Persistence.Journal;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>What the application's configuration means for its participants.</summary>
+public sealed class ParticipantSetupSpec : ClusteredHosts
+{
+    private static readonly Rules<long> Sum = new(0, (sum, move) => sum + move.Amount, sum => sum);
+
+    private ActorSystem _system = null!;
+
+    private string Problems => string.Join('\n', ParticipantProblems.Of(_system).Degrading);
+
+    [Fact]
+    public async Task The_in_memory_journal_should_be_a_notice_in_the_status()
+    {
+        await UseAsync("akka.consensus { transactions.stuck-after = 200ms, client.request-timeout = 30s }");
+        await using var held = await ReplicatedLocks.Get(_system).Get("is it up").AcquireAsync(Patience);
+        await ChangeAsync(Sum);
+
+        await UntilAsync(async () => (await new ConsensusInspector(ReplicatedLocks.Get(_system)).GetSummaryAsync()).Value
+            is { IsHealthy: true } summary && summary.Notices.Any(line => line.Contains("in-memory journal", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task An_event_adapter_for_an_operation_should_be_reported()
+    {
+        await UseAsync($$"""
+            akka.persistence.journal.inmem {
+              event-adapters.own = "{{typeof(Upcaster).AssemblyQualifiedName}}"
+              event-adapter-bindings { "{{typeof(Move).AssemblyQualifiedName}}" = own }
+            }
+            """);
+
+        await ChangeAsync(Sum);
+        await ChangeAsync(Sum);
+
+        Assert.Matches("ada may have a wrong state. The event adapter for .*Move", Problems);
+    }
+
+    [Fact]
+    public async Task A_journal_that_accepts_a_repeated_sequence_number_should_be_reported()
+    {
+        await UseAsync($"akka.persistence.journal.inmem.class = \"{typeof(RedisJournal).AssemblyQualifiedName}\"");
+
+        await ChangeAsync(Sum);
+
+        Assert.Matches("ada is not fenced", Problems);
+    }
+
+    [Fact]
+    public void Two_events_with_one_number_should_be_reported()
+    {
+        var check = new Akka.Consensus.Transactions.ReplayCheck(new("ada", new(), isOneJournal: true));
+
+        check.Replayed(1, new Core.AtomicCommit.ParticipantStarted(), isInSnapshot: false);
+        check.Replayed(1, new Core.AtomicCommit.ParticipantStarted(), isInSnapshot: false);
+
+        Assert.Matches("two events with the number 1", check.Problem);
+    }
+
+    [Fact]
+    public async Task A_deletion_without_a_snapshot_store_should_be_reported_immediately()
+    {
+        await UseAsync("");
+
+        (await ChangeAsync(Sum)).Tell(new Action<Entity<long>, IActorContext>((entity, _) => entity.DeleteMessages(1)));
+
+        await UntilAsync(() => Problems.Contains("Remove the call of DeleteMessages", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Many_elements_and_a_part_that_cannot_be_copied_should_cause_warnings()
+    {
+        await UseAsync("");
+
+        await ChangeAsync(new Rules<object>((Enumerable.Range(0, 1001).ToDictionary(i => i), new WeakReference("")), (s, _) => s, _ => 0));
+
+        foreach (var text in new[] { "copies more than 1000", "cannot copy or compare the WeakReference" })
+            await UntilAsync(() => Warnings.Any(line => line.Contains(text, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_setting_should_turn_the_copies_off()
+    {
+        await UseAsync("akka.consensus.transactions.copy-mutable-state = off");
+        var seen = new HashSet<long[]>();
+
+        await ChangeAsync(new Rules<long[]>([1], (state, _) => state, _ => 0) { Check = state => seen.Add(state) });
+
+        Assert.Single(seen);
+    }
+
+    private async Task UseAsync(string hocon) => _system = (await StartAsync(hocon: AbruptEnd + hocon)).System();
+
+    private async Task<IActorRef> ChangeAsync<T>(Rules<T> rules)
+    {
+        var entity = _system.ActorOf(rules.PropsOf("ada"));
+        Assert.Equal("done", await entity.Ask<string>(new Move("a", 1), Patience));
+        return entity;
+    }
+
+    private sealed class Upcaster : IReadEventAdapter
+    {
+        public IEventSequence FromJournal(object evt, string manifest) => EventSequence.Single(new PayIn("", ((Move)evt).Amount));
+    }
+
+    /// <summary>The plugin is recognized by the name of its class.</summary>
+    private sealed class RedisJournal : MemoryJournal;
+}

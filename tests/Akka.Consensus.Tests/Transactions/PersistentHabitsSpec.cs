@@ -1,0 +1,178 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
+using Akka.Persistence;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>A participant may use what it inherits from Akka's persistent actor.</summary>
+public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node)
+{
+    private long Checkpoints => (long)Node.Execute(
+        $"SELECT count(*) FROM snapshot WHERE persistence_id = '{Id}' AND instr(snapshot, CAST('/user/{Id}' AS BLOB))")!;
+
+    [Theory]
+    [InlineData("no conversion")]
+    [InlineData("a former snapshot")]
+    [InlineData("deleted events")]
+    public async Task A_stored_snapshot_of_the_application_should_lose_neither_a_vote_nor_an_id(string history)
+    {
+        var rules = history == "no conversion" ? Sum : Converted;
+        await StoreAsync(history == "no conversion" ? Change(100) : new PayIn("", 100));
+        await StoreSnapshotAsync(1, new PayIn("", 100));
+        await StartAsync(rules with { Comparer = EqualityComparer<long>.Create((_, _) => false) }); // no checkpoints
+        await PayOnceAsync();
+        var decide = await PrepareAsync("a", 40);
+        await StoreSnapshotAsync(Node.CountEvents(Id), new PayIn("", 102));
+        await decide(Vote.Yes);
+        if (history == "deleted events")
+            DeleteFirstEvent();
+
+        await AssertHealthyAsync(rules, 142);
+        await PayOnceAsync();
+        await AssertHealthyAsync(rules, 142);
+    }
+
+    [Fact]
+    public async Task A_stored_snapshot_of_the_application_should_give_way_to_an_earlier_checkpoint()
+    {
+        await StoreAsync(Change(40), Change(2));
+        await StoreSnapshotAsync(1, new ParticipantCheckpoint([], [], [], [], Operations.Write(System, 40L), IsVerified: true));
+        await StoreSnapshotAsync(2, "unknown");
+        DeleteFirstEvent();
+
+        await AssertHealthyAsync(Sum, 42);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_snapshot_or_deletion_by_the_application_should_be_followed_by_a_checkpoint(bool saves)
+    {
+        await StartAsync(Sum);
+        await ChangeAsync(2);
+        var decide = await PrepareAsync("a", 40);
+        await BalanceAsync();
+
+        Run(saves ? (entity, _) => entity.SaveSnapshot("own") : (entity, _) => entity.DeleteMessages(entity.LastSequenceNr));
+
+        await UntilAsync(() => Checkpoints == 1);
+        await StartAsync(Sum);
+        await decide(Vote.Yes);
+        await AssertHealthyAsync(Sum, 42);
+    }
+
+    [Fact]
+    public async Task A_checkpoint_that_the_application_deletes_should_be_replaced()
+    {
+        await StartAsync(Sum);
+        await PayOnceAsync();
+        Run((entity, _) => entity.SaveSnapshot("own"));
+        await UntilAsync(() => Checkpoints == 1);
+        await AssertHealthyAsync(Sum, 2);
+        Node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}'");
+
+        Run((entity, _) => entity.DeleteSnapshots(new SnapshotSelectionCriteria(entity.LastSequenceNr)));
+
+        await UntilAsync(() => Checkpoints == 1);
+    }
+
+    [Fact]
+    public async Task A_behavior_that_stashes_everything_should_not_stop_the_votes()
+    {
+        await StartAsync(Sum);
+        Run((entity, context) => context.BecomeStacked(message =>
+        {
+            entity.Stash.Stash();
+            if (message is not "resume")
+                return true;
+            context.UnbecomeStacked();
+            entity.Stash.UnstashAll();
+            return true;
+        }));
+        var balance = BalanceAsync();
+
+        await (await PrepareAsync("a", 40))(Vote.Yes);
+        Actor.Tell("resume");
+
+        Assert.Equal(40, await balance);
+    }
+
+    [Fact]
+    public async Task An_event_of_the_application_should_be_reported_immediately_and_not_prevent_a_start()
+    {
+        await StartAsync(Sum);
+
+        Run((entity, _) => entity.Persist("opened", _ => { }));
+
+        await BalanceAsync();
+        Assert.Matches("Override ApplyFormerEvent", Problem);
+        await StartAsync(Sum);
+        await PayOnceAsync();
+        await AssertHealthyAsync(Sum with { Former = (sum, _) => sum }, 2);
+    }
+
+    [Fact]
+    public async Task Timers_that_the_application_declares_and_cancels_should_not_be_those_of_transactions()
+    {
+        Actor = System.ActorOf(Props.Create<WithTimers>(Id), Id);
+        var before = InDoubt();
+        var decide = await PrepareAsync("a", 40);
+
+        // Only a tick lists the transaction.
+        await UntilAsync(() =>
+        {
+            Run((entity, _) => ((IWithTimers)entity).Timers.CancelAll());
+            return InDoubt() > before;
+        });
+
+        await decide(Vote.Yes);
+        Assert.Equal(40, await BalanceAsync());
+
+        int InDoubt() => ActiveTransactions.Get(System).List().Count(t => t.State == "in doubt");
+    }
+
+    [Fact]
+    public async Task A_vote_to_retry_should_lead_to_another_attempt()
+    {
+        Actor = System.ActorOf(Props.Create<BusyOnce>(Id), Id);
+
+        Assert.IsType<Committed>(await Node.Begin(new() { Id = Id }, (Actor, "book")).ExecuteAsync(Patience));
+
+        Assert.InRange(await Actor.Ask<long>("attempts", Patience), 2, long.MaxValue);
+    }
+
+    private void Run(Action<Entity<long>, IActorContext> habit) => Actor.Tell(habit);
+
+    private async Task PayOnceAsync()
+    {
+        Assert.IsType<Committed>(await Node.Begin(new() { Id = Id }, (Actor, new Move("change", 2))).ExecuteAsync(Patience));
+        await UntilAsync(async () => await ChangeAsync(0) == "done");
+    }
+
+    private sealed class WithTimers(string id) : Entity<long>(id, Sum), IWithTimers
+    {
+        public new ITimerScheduler Timers { get; set; } = null!;
+    }
+
+    private sealed class BusyOnce(string name) : ParticipantActor
+    {
+        private long _attempts;
+
+        public override string PersistenceId => name;
+
+        protected override void Prepare(TransactionId id, object operation)
+        {
+            if (++_attempts == 1)
+                VoteToRetry(id, "the seat is reserved");
+            else
+                CastVote(id, Vote.Yes);
+        }
+
+        protected override void Finish(TransactionId id, object operation, Decision decision) => Finished(id);
+
+        protected override void OnMessage(object message) => Sender.Tell(_attempts);
+    }
+}
