@@ -72,12 +72,12 @@ public sealed partial class EntityStateSpec(TransactionNode node) : EntitySpec(n
     }
 
     [Fact]
-    public async Task An_operation_that_loses_a_field_should_be_refused()
+    public async Task An_operation_that_loses_a_field_should_be_refused_only_by_ExecuteAsync()
     {
         await StartAsync(Sum);
         var operation = new Hidden().Plus(1);
 
-        Assert.Contains("Hidden._sum", await Actor.Ask<string>(operation, Patience), StringComparison.Ordinal);
+        Assert.Equal("done", await Actor.Ask<string>(operation, Patience));
         await Assert.ThrowsAsync<ArgumentException>(() => Node.Begin(new(), (Actor, operation)).ExecuteAsync(Patience));
         Assert.IsType<Committed>(await Node.CommitAsync((Actor, operation)));
     }

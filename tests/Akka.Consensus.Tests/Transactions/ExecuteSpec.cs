@@ -165,6 +165,18 @@ public sealed class ExecuteSpec(TransactionNode node) : IClassFixture<Transactio
     }
 
     [Fact]
+    public async Task A_receipt_should_have_the_time_of_the_wall_clock()
+    {
+        var a = await OpenAsync();
+        await node.Begin(new() { Id = "order" }, (a, Read)).ExecuteAsync(Patience);
+        await UntilAsync(() => node.CountEvents($"bank-{a.Path.Name}") >= 3);
+
+        var events = await JournalRangeActor.ReadAsync((ExtendedActorSystem)node.System, "", $"bank-{a.Path.Name}", 1, long.MaxValue);
+
+        Assert.Equal(DateTime.UtcNow, DateTime.UnixEpoch + events.OfType<BranchDecided>().Last().At, TimeSpan.FromDays(1));
+    }
+
+    [Fact]
     public void The_stored_hashes_of_a_request_should_never_change()
     {
         var operation = new Operation(7, "m", Core.Value.Of("40"));

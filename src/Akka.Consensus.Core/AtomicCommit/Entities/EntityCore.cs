@@ -76,8 +76,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         var vote = trial.Check(operation, out reason);
         if (vote is Vote.No or Vote.ReadOnly)
             return vote == Vote.ReadOnly;
-        if (code.TryWrite(operation, out reason) is not { } written)
-            return false;
+        var written = code.Write(operation);
         var stored = code.ReaderOf(written);
         var next = trial.Apply(stored);
         reason = FindInterference(trial, stored);

@@ -9,8 +9,8 @@ internal interface IEntityCode<TState>
     /// <summary>The application may change an operation, so each call of the result returns an unused one.</summary>
     Func<object> ReaderOf(Operation operation);
 
-    /// <summary>Serializes a change outside any transaction; null if it must be refused.</summary>
-    Operation? TryWrite(object operation, out string? reason);
+    /// <summary>Serializes a change outside any transaction.</summary>
+    Operation Write(object operation);
 
     IReadOnlyList<string> KeysOf(object operation);
 

@@ -38,10 +38,10 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     /// <returns>Why the value must be refused; null unless data was dropped.</returns>
     public string? FindLoss(object value, object? readBack)
     {
-        if (Operations.FindLoss(value, readBack, ObjectComparison.Scope.Operation) is not { } difference)
+        if (ObjectComparison.FindDifference(value, readBack, ObjectComparison.Scope.Operation) is not { } difference)
             return null;
         if (_warned.TryAdd(value.GetType(), true))
-            system.ConsensusLog().Warning("{0}", difference);
+            system.ConsensusLog().Warning("{0}", Operations.DescribeLoss(value, difference));
         return _refuses && new MemberUsage(value).FindDroppedIn(new MemberUsage(readBack, fillsCaches: true)) is { } member
             ? $"{value.GetType().Name} does not survive serialization: {member} is lost. Use a public property with a setter, mark a "
                 + $"cache with [NonSerialized], or {OptOut}."
@@ -53,8 +53,10 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     {
         if (!_refuses || written.Members is not { } used || !new MemberUsage(read).Lacks(used) || IsConverted(written, read))
             return null;
-        return $"{read.GetType().Name} was written with a member that this release lacks. Complete the rollout. "
+        var problem = $"{read.GetType().Name} was written with a member that this release lacks. Complete the rollout. "
             + $"If you have removed the member on purpose, {OptOut}.";
+        ParticipantProblems.Of(system).Report(problem, degrades: false);
+        return problem;
     }
 
     // A serializer that returns a type with another manifest has converted the operation on purpose.

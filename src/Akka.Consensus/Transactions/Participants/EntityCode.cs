@@ -42,20 +42,23 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     /// <summary>A recovery needs at most one copy for all its events: of the initial state, which other entities may share.</summary>
     public StateFold<TState>? Replay { get; set; }
 
+    /// <summary>Null unless the recovery has read only a part of an operation, which another release has stored.</summary>
+    public string? UnknownMember { get; private set; }
+
     public bool MayInterfere => actor.MayOperationsInterfere;
 
     public Func<object> ReaderOf(Operation operation)
     {
         object? last = null;
+        if (actor.IsRecovering && operation.Members is not null)
+            UnknownMember ??= wiring.OperationChecks.FindUnknownMember(operation, last = wiring.Read(operation));
         return () => last is not null && ObjectCopy.IsImmutable(last) ? last : last = wiring.Read(operation);
     }
 
-    public Operation? TryWrite(object operation, out string? reason)
+    public Operation Write(object operation)
     {
         adapters.Check(operation);
-        var written = wiring.Write(operation);
-        reason = Operations.FindLoss(operation, wiring.Read(written), ObjectComparison.Scope.Operation);
-        return reason is null ? written : null;
+        return wiring.OperationChecks.Inspect(operation, wiring.Write(operation), out _);
     }
 
     public IReadOnlyList<string> KeysOf(object operation) => [.. actor.KeysOf(operation)];

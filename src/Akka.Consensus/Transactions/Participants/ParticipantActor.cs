@@ -151,7 +151,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <param name="id">The transaction.</param>
     /// <param name="vote">Yes or read-only.</param>
     /// <param name="result">The value, which is stored with the vote; null for none.</param>
-    /// <exception cref="ArgumentException">The result is too large, or changes in serialization. No vote was cast.</exception>
+    /// <exception cref="ArgumentException">The result is too large, or loses data in serialization. No vote was cast.</exception>
     protected void CastVoteWithResult(TransactionId id, Vote vote, object? result) =>
         Answer(id, vote, reason: null,
             Role.Find(id) is { Request: not null } branch ? Wiring.WriteResult(branch.Transaction, result) : null);
@@ -351,7 +351,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Checks.CheckEnlistment(prepare.Transaction);
         try
         {
-            Prepare(prepare.Transaction.Id, Read(prepare.Operation));
+            var operation = Read(prepare.Operation);
+            if (Wiring.OperationChecks.FindUnknownMember(prepare.Operation, operation) is { } unknown)
+                VoteToRetry(prepare.Transaction.Id, unknown);
+            else
+                Prepare(prepare.Transaction.Id, operation);
         }
         catch (Exception unfit) when (unfit is not (InvariantException or EntityStateException))
         {
@@ -383,6 +387,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 _refusals.Log(packet, Sender);
                 return true;
             case Packet packet:
+                Role.ObserveWallClock(RequestTags.WallClock - Clock.Now, Output);
                 Take(packet);
                 return true;
             case ParticipantTimers.Due due when !_timers.TryEnd(due):
@@ -405,7 +410,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// </summary>
     private bool IsTooEarly(IMessage message) => message is Prepare { Request: null } prepare && Role.StableName is not null
         && Role.IsNew(prepare.Transaction)
-        && Role.Branches.Any(b => b.HasRecovered && b.IsInDoubt && Clock.Now - b.Since < 4 * Wiring.Settings.Commit.RetryInterval);
+        && Role.Branches.Any(b => b.HasRecovered && b.IsInDoubt && Clock.Now - b.Since < Wiring.Settings.Commit.DecisionWait);
 
     /// <returns>Whether the participant may start.</returns>
     private bool CheckState()

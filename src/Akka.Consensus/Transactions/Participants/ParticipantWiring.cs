@@ -35,6 +35,8 @@ internal sealed class ParticipantWiring
     /// <summary>The settings below <c>akka.consensus</c>.</summary>
     public ConsensusSettings Settings => _consensus.Settings;
 
+    public OperationChecks OperationChecks => OperationChecks.Of(_system);
+
     /// <summary>The list of this process's transactions, for display.</summary>
     public ActiveTransactions Active { get; }
 
@@ -82,9 +84,7 @@ internal sealed class ParticipantWiring
                 + $"{limit}. Return less data.");
         }
 
-        return Operations.FindLoss(result, Read(written), ObjectComparison.Scope.Operation) is { } loss
-            ? throw new ArgumentException(loss)
-            : written;
+        return OperationChecks.FindLoss(result, Read(written)) is { } loss ? throw new ArgumentException(loss) : written;
     }
 }
 
@@ -94,10 +94,6 @@ internal static class Operations
     /// <summary>Deserializes an operation into the application's type.</summary>
     public static object Read(ExtendedActorSystem system, Operation operation) => RefusingSerializer.ForWire(() =>
         system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
-
-    /// <summary>Describes what a value has lost in serialization; null if it has lost nothing.</summary>
-    public static string? FindLoss(object value, object? readBack, ObjectComparison.Scope scope) =>
-        ObjectComparison.FindDifference(value, readBack, scope) is { } member ? DescribeLoss(value, member) : null;
 
     public static string DescribeLoss(object value, string member) =>
         $"{value.GetType().Name} does not survive serialization: {member} differs afterwards. Use public properties with setters "

@@ -267,7 +267,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private string? HistoryProblem()
     {
         if (_hasBeginning == true)
-            return _ignoredEvent is null ? _adapters.Problem : DescribeIgnored(_ignoredEvent);
+            return _ignoredEvent is null ? _adapters.Problem ?? _code.UnknownMember : DescribeIgnored(_ignoredEvent);
         return "Its first events were deleted, and no snapshot replaces them. Set SnapshotPluginId in its "
             + "constructor to the store that has the snapshot, or use a new persistence id to begin with the initial state.";
     }

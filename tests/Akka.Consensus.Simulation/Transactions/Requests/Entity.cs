@@ -22,11 +22,7 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
 
     public IReadOnlyList<string> KeysOf(object operation) => ((Access)operation).Keys;
 
-    public Operation? TryWrite(object operation, out string? reason)
-    {
-        reason = "the oracles know only the writes of transactions";
-        return null;
-    }
+    public Operation Write(object operation) => ((Access)operation).ToOperation();
 
     public ITrial<WriteHistory> BeginTrial(WriteHistory state) => new Trial(this, state, interference);
 
