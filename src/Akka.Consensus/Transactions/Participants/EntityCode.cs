@@ -101,5 +101,6 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     }
 
     private void Warn(string problem) => checks.Problems.Report($"{actor.GetType().Name} {problem} If Check and Apply change nothing in "
-        + "place, override MayChangeStateInPlace with false, or set akka.consensus.transactions.copy-mutable-state = off.", degrades: false);
+        + "place, override MayChangeStateInPlace with false, or set akka.consensus.transactions.copy-mutable-state = off.",
+        degrades: false);
 }

@@ -138,6 +138,6 @@ internal sealed class SnapshotWriter
         }
     }
 
-    private void WarnOfRetry(string what, Exception cause) =>
-        _log.Warning("{0} could not delete old {1}, and will retry after the next snapshot: {2}", _actor.PersistenceId, what, cause.Message);
+    private void WarnOfRetry(string what, Exception cause) => _log.Warning(
+        "{0} could not delete old {1}, and will retry after the next snapshot: {2}", _actor.PersistenceId, what, cause.Message);
 }

@@ -279,7 +279,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
             return;
         _hasPersisted = true;
         Problems.Report($"{GetType().Name} calls Persist, which does not change its state. Recovery passes such events to "
-            + $"{nameof(ApplyFormerEvent)}, which must return the state unchanged. To change it, call {nameof(TryChange)}.", degrades: false);
+            + $"{nameof(ApplyFormerEvent)}, which must return the state unchanged. To change it, call {nameof(TryChange)}.",
+            degrades: false);
         if (!AppliesFormerEvents)
             Checks.ReportState(DescribeIgnored(stored.GetType()));
     }
