@@ -69,7 +69,7 @@ public sealed class TestNode
         if (_running is not var (host, system))
             return;
         _running = null;
-        await LocalGroup.AbortAndCloseAsync(system);
+        await LocalGroup.AbortAsync(system);
         await EndAsync(host);
     }
 

@@ -250,7 +250,7 @@ public sealed class TestCluster : IAsyncLifetime
         }
         finally
         {
-            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(LocalGroup.AbortAndCloseAsync));
+            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(LocalGroup.AbortAsync));
             _group.Delete();
         }
     }

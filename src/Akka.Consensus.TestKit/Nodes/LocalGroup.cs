@@ -118,13 +118,13 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
     public static Task AbortAsync(ActorSystem system)
     {
         ((ExtendedActorSystem)system).Abort();
-        return system.WhenTerminated;
+        return UntilClosedAsync(system);
     }
 
-    /// <summary>Also waits until a voter's journal has closed its files.</summary>
-    public static async Task AbortAndCloseAsync(ActorSystem system)
+    /// <summary>Waits for the end of an ActorSystem, and for its journal to close. Windows cannot delete an open file.</summary>
+    public static async Task UntilClosedAsync(ActorSystem system)
     {
-        await AbortAsync(system);
+        await system.WhenTerminated;
         if (system.HasExtension<Journal.JournalExtension>() && system.GetExtension<Journal.JournalExtension>() is { } journal)
             await journal.Closed;
     }

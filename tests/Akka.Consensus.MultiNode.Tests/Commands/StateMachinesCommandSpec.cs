@@ -141,11 +141,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
         return ReplicatedStateMachines.Get(_voter);
     }
 
-    private Task StopAsync()
-    {
-        (_voter as ExtendedActorSystem)?.Abort();
-        return _voter?.WhenTerminated ?? Task.CompletedTask;
-    }
+    private Task StopAsync() => _voter is null ? Task.CompletedTask : LocalGroup.AbortAsync(_voter);
 
     private async Task<StateMachineStatus> UntilSeenAsync(Predicate<StateMachineStatus> isSo)
     {

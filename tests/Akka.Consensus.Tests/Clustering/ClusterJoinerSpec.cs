@@ -140,7 +140,7 @@ public sealed class ClusterJoinerSpec : ClusteredHosts
         }
         finally
         {
-            await Task.WhenAll(LocalGroup.AbortAndCloseAsync(first.System()), LocalGroup.AbortAndCloseAsync(second.System()));
+            await Task.WhenAll(LocalGroup.AbortAsync(first.System()), LocalGroup.AbortAsync(second.System()));
         }
 
         IHost Create(string id, int port) => TestHost.Create(akka => akka.AddHocon(AbruptEnd, HoconAddMode.Prepend)

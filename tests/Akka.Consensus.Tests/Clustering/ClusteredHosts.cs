@@ -45,7 +45,7 @@ public abstract class ClusteredHosts : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAndCloseAsync(host.System())));
+        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAsync(host.System())));
         _hosts.ForEach(host => host.Dispose());
 
         // The shutdown of an aborted system continues in the background, and may write a session file to the former path.

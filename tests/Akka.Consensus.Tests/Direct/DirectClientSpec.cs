@@ -52,8 +52,7 @@ public sealed class DirectClientSpec : IAsyncLifetime
         using var client = Connect();
         var held = await LocksOf(client).Get("x").AcquireAsync(Patience);
 
-        ((ExtendedActorSystem)_voter).Abort();
-        await _voter.WhenTerminated;
+        await LocalGroup.AbortAsync(_voter);
         StartVoter();
 
         Assert.True(await held.ConfirmAsync());

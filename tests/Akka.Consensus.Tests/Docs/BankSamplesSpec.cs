@@ -34,7 +34,7 @@ public sealed class BankSamplesSpec(Postgres.PostgresServer server) : IAsyncLife
 
     public async Task DisposeAsync()
     {
-        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAndCloseAsync(host.System())));
+        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAsync(host.System())));
         Array.ForEach(_hosts, host => host.Dispose());
 
         // The shutdown of an aborted system continues in the background, and may write a session file to the former path.

@@ -57,6 +57,7 @@ internal sealed class SoleVoter : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await System.Terminate();
+        await LocalGroup.UntilClosedAsync(System);
         Restarts.AssertNone();
     }
 }
