@@ -69,13 +69,13 @@ public sealed partial class PostgresParticipantSpec
         // The second start finds a journal that is not empty.
         await bank.RunOnceAsync();
         bank.Start();
-        await UntilAsync(() => ParticipantProblems.Of(node.System).Degrading.Any() || bank.CountPrepared == 0);
+        await UntilAsync(() => IsDegraded(bank) || bank.CountPrepared == 0);
         Assert.Equal(1, bank.CountPrepared);
         gate.Tell(Vote.Yes);
 
         Assert.Equal(new Committed(), await committing);
         await AssertAsync(bank, 101);
-        await UntilAsync(() => !ParticipantProblems.Of(node.System).Degrading.Any());
+        await UntilAsync(() => !IsDegraded(bank));
     }
 
     [Fact(DisplayName = "After a process restart, a participant should find its prepared transaction and finish it")]
@@ -149,5 +149,69 @@ public sealed partial class PostgresParticipantSpec
         Assert.Contains(bank.Name, await error.WaitAsync(Patience), StringComparison.Ordinal);
         gate.Tell(Vote.No);
         Assert.IsType<Aborted>(await committing);
+        await UntilAsync(() => IsDegraded(bank));
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_prepared_transaction_that_is_lost_in_a_failover_should_degrade_health(bool hasRestarted)
+    {
+        var bank = Bank();
+        var (participant, gate) = (bank.Start(), node.System.ActorOf(Props.Create<Gate>(bank.Name)));
+        var committing = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
+        await UntilAsync(() => node.CountEvents(bank.Name) == 3);
+        if (hasRestarted)
+        {
+            await node.CrashAsync(participant);
+            bank.Start();
+            await UntilAsync(() => node.CountEvents(bank.Name) == 5);
+        }
+
+        bank.Execute($"ROLLBACK PREPARED '{bank.Execute("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")}'");
+        bank.Execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() "
+            + "AND pid <> pg_backend_pid()");
+        gate.Tell(Vote.Yes);
+
+        Assert.Equal(new Committed(), await committing);
+        await UntilFinishedAsync(bank, hasRestarted);
+        Assert.True(IsDegraded(bank));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_commit_whose_response_is_lost_should_not_degrade_health(bool restarts)
+    {
+        SqlBank bank = null!;
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var proxy = new TcpProxy(server.Port) { IsCut = (_, isResponse) => isResponse && LosesResponse() };
+        bank = Bank($"Port={proxy.Port}");
+        var participant = bank.Start();
+        var committing = node.CommitAsync((participant, new Move("ada", 1)));
+
+        await lost.Task.WaitAsync(Patience);
+        if (restarts)
+        {
+            await node.CrashAsync(participant);
+            bank.Start();
+        }
+
+        Assert.Equal(new Committed(), await committing);
+        await UntilFinishedAsync(bank, restarts);
+        Assert.False(IsDegraded(bank));
+
+        bool LosesResponse()
+        {
+            var isFirstCommit = bank.Balance == 101 && lost.TrySetResult();
+            return isFirstCommit && !restarts ? throw new IOException("The connection breaks.") : isFirstCommit;
+        }
+    }
+
+    // Each start writes two events. The vote, the decision and its completion are one each.
+    private Task UntilFinishedAsync(SqlBank bank, bool hasRestarted) =>
+        UntilAsync(() => node.CountEvents(bank.Name) >= (hasRestarted ? 7 : 5));
+
+    private bool IsDegraded(SqlBank bank) =>
+        ParticipantProblems.Of(node.System).Degrading.Any(problem => problem.Contains($"{bank.Name} ", StringComparison.Ordinal));
 }

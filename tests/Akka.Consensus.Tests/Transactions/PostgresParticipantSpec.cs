@@ -295,9 +295,9 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
             await bank.DisposeAsync();
     }
 
-    private SqlBank Bank()
+    private SqlBank Bank(string connection = "")
     {
-        var bank = new SqlBank(server, node);
+        var bank = new SqlBank(server, node, connection);
         _banks.Add(bank);
         return bank;
     }

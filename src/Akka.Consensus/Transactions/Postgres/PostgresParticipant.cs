@@ -24,10 +24,9 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// earlier one, and rolls back what that prepared without a vote. It counts its incarnations in the table <c>akka_consensus_participant</c>
 /// of the database. Create the table yourself (<c>participant TEXT PRIMARY KEY, life BIGINT NOT NULL</c>) if the connections' user may not
 /// create tables. The participant does not vote until it has reached the database for the first time. Do not manually end an
-/// <c>akka-consensus:...</c> transaction in <c>pg_prepared_xacts</c> while its participant may come back: a commit that finds nothing to
-/// commit counts as already done. The same happens if the database is restored to an earlier state. At its start, the participant logs an
-/// error for each prepared transaction that is missing. If the journal is lost, its transactions stay prepared until their commits
-/// arrive, and are reported.
+/// <c>akka-consensus:...</c> transaction in <c>pg_prepared_xacts</c> while its participant may come back. A prepared transaction that is
+/// missing, also after a failover or a restore of the database, is logged as an error and degrades health. If the journal is lost, its
+/// transactions stay prepared until their commits arrive, and are reported.
 /// </para>
 /// <para>
 /// Each connection must keep its session between statements. Connect directly to the server, or through a pooler that pools sessions
@@ -58,7 +57,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private readonly Dictionary<TransactionId, CancellationTokenSource> _preparing = [];
     private readonly Dictionary<TransactionId, string> _names = [];
     private readonly HashSet<string> _undoing = [];
-    private readonly HashSet<string> _preparedHere = [];
+    private readonly HashSet<string> _mustBePrepared = [];
     private readonly SemaphoreSlim _preparers = new(MaxPreparing);
     private readonly SemaphoreSlim _enders = new(MaxEnding);
     private readonly CancellationTokenSource _stopping = new();
@@ -131,12 +130,10 @@ public sealed partial class PostgresParticipant : ParticipantActor
                 if (_prepared.FindLatest(begun.Found, id) is { } name)
                     _names.Add(id, name);
                 else if (inDoubt.Contains(id))
-                    _log.Error("{0} voted yes in transaction {1}, but the database has no prepared transaction for it. It was completed "
-                        + "externally, or the database was restored. If the transaction committed, its changes may be missing here. "
-                        + "Check the data.",
-                        PersistenceId, id);
+                    ReportMissing(id.Value);
             }
 
+            _mustBePrepared.UnionWith(_names.Where(name => inDoubt.Contains(name.Key)).Select(name => name.Value));
             Sweep(begun.Found);
             BeginIfClean();
             TakeDeferred();
@@ -255,7 +252,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         var isAwaited = Role.Find(id) is { State: BranchState.Voting };
         if (isAwaited && preparation.Refusal is null)
         {
-            _preparedHere.Add(name);
+            _mustBePrepared.Add(name);
             _names[id] = name;
             CastVote(id, Vote.Yes);
             return;
@@ -286,14 +283,14 @@ public sealed partial class PostgresParticipant : ParticipantActor
 
     private void End(string name, Decision decision, Action then)
     {
-        var mustBeThere = _preparedHere.Remove(name) && decision == Decision.Commit;
-        var tries = 0;
+        var mayBeLost = _mustBePrepared.Remove(name) && decision == Decision.Commit;
         InBackground(() => UntilDoneAsync($"{(decision == Decision.Commit ? "commit" : "roll back")} '{name}'", async () =>
         {
             await _enders.WaitAsync(_stopping.Token).ConfigureAwait(false);
             try
             {
-                tries++;
+                // A retry finds nothing both after a lost response and after a failover. Only a check before the commit tells them apart.
+                mayBeLost = mayBeLost && await _prepared.IsMissingAsync(name, _stopping.Token).ConfigureAwait(false);
                 return await _prepared.EndAsync(name, decision, _stopping.Token).ConfigureAwait(false);
             }
             finally
@@ -302,12 +299,19 @@ public sealed partial class PostgresParticipant : ParticipantActor
             }
         }), wasThere =>
         {
-            if (mustBeThere && !wasThere && tries == 1)
-                _log.Error("{0} cannot commit '{1}', because the database no longer has it. "
-                    + "It was committed or rolled back externally.", PersistenceId,
-                    name);
+            if (mayBeLost && !wasThere)
+                ReportMissing(name);
             then();
         });
+    }
+
+    private void ReportMissing(string transaction)
+    {
+        _log.Error("{0} voted yes in transaction {1}, but the database has no prepared transaction for it. It was lost in a failover or a "
+            + "restore, or ended manually. If the transaction committed, its changes may be missing here. Check the data.",
+            PersistenceId, transaction);
+        Problems.Report($"The database of the participant {PersistenceId} has lost a prepared transaction, so a commit may be applied "
+            + "only in part. The log names the transaction. Repair the data, and then restart this process.", degrades: true);
     }
 
     private void Sweep() =>

@@ -263,6 +263,19 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         }
     }
 
+    /// <summary>Whether a transaction is not prepared, although no later incarnation can have ended it.</summary>
+    /// <exception cref="DbException">The database cannot be reached.</exception>
+    public async Task<bool> IsMissingAsync(string name, CancellationToken cancellation)
+    {
+        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        await using (connection.ConfigureAwait(false))
+        {
+            var find = $"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'";
+            return await ScalarAsync(connection, find, cancellation).ConfigureAwait(false) is null
+                && (await ScalarAsync(connection, ReadIncarnation, cancellation).ConfigureAwait(false) as long? ?? 0) <= Incarnation;
+        }
+    }
+
     /// <summary>Returns the names of the participant's prepared transactions.</summary>
     /// <exception cref="DbException">The database cannot be reached.</exception>
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation)
