@@ -80,10 +80,12 @@ internal static class OperatorHelpTexts
           akka-consensus transactions resolve order-17             shows what each participant knows
           akka-consensus transactions resolve order-17 --commit
           akka-consensus transactions resolve order-17 --abandon   for a participant that no longer exists
+          akka-consensus transactions resolve --all --abort        after a restore, or in a new group
 
-        Use --commit or --abort if the journal with the decision is permanently lost. Its node must have been removed from the group. The
+        Use --commit or --abort if the journal with the decision is permanently lost. Its node must not be a member of the group. The
         command never contradicts a decision that a participant or member reports. It cannot know what the caller was told, so check the
         application's records first. It needs the operator secret, if the group has one.
+        With --all, a transaction whose decision is known gets that decision, and one refusal does not stop the others.
 
         Exit codes: 0 success; 1 refused; 64 invalid usage; 75 cluster unreachable, or no quorum.
         """;

@@ -37,7 +37,7 @@ internal static class TransactionsCommand
         return ExitCodes.Success;
     }
 
-    private static async Task<IReadOnlyList<TransactionList>> AskAsync(ActorSystem system)
+    public static async Task<IReadOnlyList<TransactionList>> AskAsync(ActorSystem system)
     {
         var lists = await TransactionLists.AskAsync(system, TransactionLines.Wait, ClusterQuery.Patience);
         return lists.Count > 0 ? lists : throw new ConsensusUnavailableException("No node responded within 5 s.");

@@ -105,6 +105,11 @@ internal sealed record ParticipantJson(string Name, string State);
 
 internal sealed record ResolvedTransactionJson(string Id, string State, IReadOnlyList<ParticipantJson> Participants);
 
+internal sealed record RefusedTransactionJson(string Id, string Reason);
+
+internal sealed record ResolvedTransactionsJson(IReadOnlyList<ResolvedTransactionJson> Transactions,
+    IReadOnlyList<RefusedTransactionJson> Refused);
+
 internal sealed record TransactionsJson(int Count, IReadOnlyList<string> Answered, IReadOnlyList<TransactionJson> Transactions);
 
 internal sealed record CopyJson(string Node, string State, long? Position);
@@ -181,6 +186,7 @@ internal sealed record CompareJson(
 [JsonSerializable(typeof(DecidedJson))]
 [JsonSerializable(typeof(TransactionsJson))]
 [JsonSerializable(typeof(ResolvedTransactionJson))]
+[JsonSerializable(typeof(ResolvedTransactionsJson))]
 [JsonSerializable(typeof(CopiesJson))]
 [JsonSerializable(typeof(DiscardedListJson))]
 [JsonSerializable(typeof(MapEntryJson))]

@@ -13,8 +13,9 @@ internal partial class CoordinatorRole
             return;
         if (message is Acknowledged && transaction.Protocol != CommitProtocol.PaxosCommit && transaction.Coordinator != self)
         {
-            // The participant still remembers the commit, so others may lack it.
-            if (transaction.IsOrphaned(_membership, self))
+            // The participant still remembers the commit, so others may lack it. The coordinator was removed, or belongs to a former
+            // group. If it is only too new to be known here, a copy of its decision does no harm.
+            if (_membership.Find(transaction.Coordinator) is null)
                 TryKeep(now, transaction, Decision.Commit, effects);
             return;
         }

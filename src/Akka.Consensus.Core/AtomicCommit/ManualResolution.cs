@@ -44,18 +44,18 @@ internal sealed class ManualResolution(NodeId self, CommitSettings settings, Coo
         if (!request.IsPermittedBy(settings.OperatorSecret))
             return (null, new Forbidden(request.Number));
         if ((active is null ? _cases.GetValueOrDefault(request.Id) : Open(active.Transaction)) is not { } known)
-            return (null, new TransactionReport(request.Number, new SerialNumber(self, 0), state.Find(request.Id)?.Decision, []));
+        {
+            var ended = state.Find(request.Id);
+            return (null, new TransactionReport(request.Number, ended?.Serial ?? new SerialNumber(self, 0), ended?.Decision, []));
+        }
+
         var transaction = known.Transaction;
         var decision = active?.Decision ?? state.Find(transaction)?.Decision
             ?? transaction.Participants.Select(p => DecisionOf(known, p)).FirstOrDefault(d => d is not null);
 
         // The inquiry itself would abort a transaction that is waiting for a vote.
-        if (decision is null && !transaction.IsOrphaned(membership, self))
-        {
-            return (null, new RequestRefused(request.Number,
-                $"The transaction can still be decided by {string.Join(", ", transaction.Deciders.Take(7))}. Start any such node that is "
-                + "down. If its journal is permanently lost, remove it with `akka-consensus members remove`, and try again."));
-        }
+        if (decision is null && ReplyUnlessLost(request, transaction, membership) is { } reply)
+            return (null, reply);
 
         foreach (var participant in transaction.Participants)
             effects.Send(new RoleAddress(Role.Participant, participant), new NeedDecision(transaction));
@@ -68,6 +68,24 @@ internal sealed class ManualResolution(NodeId self, CommitSettings settings, Coo
             Resolution.Abort => report with { Decision = Decision.Abort },
             _ => report,
         });
+    }
+
+    /// <returns>Null if the nodes that could decide are permanently lost.</returns>
+    private IReply? ReplyUnlessLost(ResolveTransaction request, Transaction transaction, Membership membership)
+    {
+        var absent = transaction.Deciders.Where(node => node != self && membership.Find(node) is null).ToList();
+        if (!transaction.NeedsAny(absent.Contains))
+        {
+            return new RequestRefused(request.Number,
+                $"The transaction can still be decided by {string.Join(", ", transaction.Deciders.Take(7))}. Start any such node that is "
+                + "down. If its journal is permanently lost, remove it with `akka-consensus members remove`, and try again.");
+        }
+
+        var unknown = absent.FindAll(node => !membership.HasRemoved(node));
+        var lost = absent.Except(unknown.Except(request.LostNodes)).ToList();
+        return transaction.NeedsAny(lost.Contains)
+            ? null
+            : new TransactionReport(request.Number, transaction.SerialNumber, Decision: null, []) { UnknownNodes = unknown };
     }
 
     private static Decision? DecisionOf(Case known, string participant) => known.Answers.GetValueOrDefault(participant).Knowledge switch

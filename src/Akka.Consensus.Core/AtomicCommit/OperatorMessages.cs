@@ -34,8 +34,12 @@ internal sealed record ResolveTransaction(ClientId Client, long Number, NodeId N
     /// <summary>Whether to decide although some participant may know another decision.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>Those of <see cref="TransactionReport.UnknownNodes"/> that a quorum has since confirmed not to be members.</summary>
+    public IReadOnlyList<NodeId> LostNodes { get; init; } = [];
+
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Node.IsSound && Id.IsSound && Enum.IsDefined(Action);
+    public override bool IsSound =>
+        base.IsSound && Node.IsSound && Id.IsSound && Enum.IsDefined(Action) && LostNodes.Count <= Transaction.MaxParticipants;
 }
 
 internal sealed record ParticipantReport(string Name, Knowledge Knowledge);
@@ -48,6 +52,12 @@ internal sealed record ParticipantReport(string Name, Knowledge Knowledge);
 internal sealed record TransactionReport(long Number, SerialNumber Serial, Decision? Decision,
     IReadOnlyList<ParticipantReport> Participants) : IReply
 {
+    /// <summary>
+    /// Nodes that the decision needs, and that the reporting node does not know. They belong to a former group, or the reporting node lags.
+    /// If there are any, the participants were not asked, and nothing was decided.
+    /// </summary>
+    public IReadOnlyList<NodeId> UnknownNodes { get; init; } = [];
+
     /// <summary>Why an action is refused; null if it is allowed.</summary>
     public string? FindRefusal(Resolution action, bool isForced) => (action, Decision) switch
     {

@@ -92,8 +92,10 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
     public ImmutableArray<NodeId> Deciders => Acceptors.IsEmpty ? [Coordinator] : Acceptors;
 
     /// <summary>Whether the decision would need nodes that were removed. The asking node runs, even if it was removed.</summary>
-    public bool IsOrphaned(Membership membership, NodeId self) =>
-        2 * Deciders.Count(node => node != self && membership.HasRemoved(node)) >= Deciders.Length;
+    public bool IsOrphaned(Membership membership, NodeId self) => NeedsAny(node => node != self && membership.HasRemoved(node));
+
+    /// <summary>Whether the transaction cannot be decided without one of these nodes.</summary>
+    public bool NeedsAny(Func<NodeId, bool> nodes) => 2 * Deciders.Count(nodes) >= Deciders.Length;
 
     /// <inheritdoc/>
     public bool Equals(Transaction? other) => other is not null && (Id, Nonce, Protocol, Coordinator, Serial)

@@ -38,16 +38,19 @@ internal sealed class TransactionAdmin(ActorSystem system, TimeSpan timeout)
         }
 
         var reports = replies.OfType<TransactionReport>().ToList();
-        var decision = reports.Find(report => report.Decision is not null)?.Decision;
-        var holders = members.Where((_, i) => replies[i] is TransactionReport { Participants.Count: > 0 }).ToList();
-        if (holders.Count == 0 && decision is null)
+        var fullest = reports.MaxBy(report => (report.Participants.Count, -Silent(report), report.Decision is not null));
+        if (fullest is null or { Decision: null, Participants: [] })
         {
             throw new OperationRefusedException(replies.OfType<RequestRefused>().FirstOrDefault()?.Reason
                 ?? $"No member knows a transaction '{id}'. See the ids in `akka-consensus transactions`. The members and its participants "
                 + "need version 0.6.");
         }
 
-        var fullest = reports.MaxBy(report => (report.Participants.Count, -Silent(report)))!;
+        // A caller may have used the id again, with another outcome. A member of 0.6 reports no serial number with an ended transaction.
+        reports.RemoveAll(report => report.Serial != fullest.Serial && report.Serial.Value != 0);
+        var decision = fullest.Decision ?? reports.Find(report => report.Decision is not null)?.Decision;
+        var holders = members.Where((_, i) => replies[i] is TransactionReport { Participants.Count: > 0 } held && reports.Contains(held))
+            .ToList();
         return new TransactionFindings(id, fullest with { Decision = decision }, holders, [.. members.Where((_, i) => replies[i] is null)]);
     }
 
@@ -97,7 +100,23 @@ internal sealed class TransactionAdmin(ActorSystem system, TimeSpan timeout)
         }
     }
 
-    private Task<TransactionReport> AskAsync(NodeId node, TransactionId id, Resolution action, bool isForced,
-        CancellationToken cancellation) => _client.AskAsync<TransactionReport>(new RoleAddress(Role.Coordinator, node.Value),
-        (client, number) => new ResolveTransaction(client, number, node, id, action) { IsForced = isForced }, cancellation);
+    private async Task<TransactionReport> AskAsync(NodeId node, TransactionId id, Resolution action, bool isForced,
+        CancellationToken cancellation)
+    {
+        var report = await SendAsync([]).ConfigureAwait(false);
+        if (report.UnknownNodes is [])
+            return report;
+
+        // A node is a member before any transaction names it. So if a quorum read that begins after the report lacks the node, it was
+        // removed, or belongs to a former group. An earlier read could have missed a new voter.
+        var membership = (await _client.ListAsync(cancellation).ConfigureAwait(false)).Membership;
+        report = await SendAsync([.. report.UnknownNodes.Where(unknown => membership.Find(unknown) is null)]).ConfigureAwait(false);
+        return report.UnknownNodes is [] ? report : throw new OperationRefusedException(
+            $"The transaction can still be decided by new members that {node} does not know yet. Try again when {node} has caught up.");
+
+        Task<TransactionReport> SendAsync(NodeId[] lost) => _client.AskAsync<TransactionReport>(
+            new RoleAddress(Role.Coordinator, node.Value),
+            (client, number) => new ResolveTransaction(client, number, node, id, action) { IsForced = isForced, LostNodes = lost },
+            cancellation);
+    }
 }

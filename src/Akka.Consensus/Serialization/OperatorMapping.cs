@@ -44,6 +44,7 @@ internal static class OperatorMapping
                 new ResolveTransaction(client, number, node, new TransactionId(resolve.Id), (Resolution)resolve.Action)
                 {
                     IsForced = resolve.IsForced,
+                    LostNodes = [.. resolve.LostNodes.Select(id => new NodeId(id))],
                 },
             RequestBody.ManageMachine when from.ManageMachine is var asked =>
                 new ManageMachine(client, number, asked.Request, asked.Name, (MachineAction)asked.Action)
@@ -72,7 +73,10 @@ internal static class OperatorMapping
         AnswerBody.TransactionReport when from.TransactionReport is var report => new TransactionReport(from.Number,
             new SerialNumber(new NodeId(CommandMapping.Whole(report.Serial).Coordinator), report.Serial.Value),
             report.HasDecision ? (Decision)report.Decision : null,
-            [.. report.Participants.Select(p => new ParticipantReport(p.Name, (Knowledge)p.Knowledge))]),
+            [.. report.Participants.Select(p => new ParticipantReport(p.Name, (Knowledge)p.Knowledge))])
+        {
+            UnknownNodes = [.. report.UnknownNodes.Select(id => new NodeId(id))],
+        },
         AnswerBody.IsMachineManaged => new MachineManaged(from.Number, from.IsMachineManaged),
         _ => throw CommandMapping.Unknown("reply to an operator"),
     };
@@ -90,7 +94,13 @@ internal static class OperatorMapping
             ResolveTransaction resolve => new()
             {
                 Node = resolve.Node.Value,
-                ResolveTransaction = new() { Id = resolve.Id.Value, Action = (int)resolve.Action, IsForced = resolve.IsForced },
+                ResolveTransaction = new()
+                {
+                    Id = resolve.Id.Value,
+                    Action = (int)resolve.Action,
+                    IsForced = resolve.IsForced,
+                    LostNodes = { resolve.LostNodes.Select(id => id.Value) },
+                },
             },
             ManageMachine asked => new()
             {
@@ -123,6 +133,7 @@ internal static class OperatorMapping
         {
             Serial = new() { Coordinator = report.Serial.Coordinator.Value, Value = report.Serial.Value },
             Participants = { report.Participants.Select(p => new Proto.ParticipantReport { Name = p.Name, Knowledge = (int)p.Knowledge }) },
+            UnknownNodes = { report.UnknownNodes.Select(id => id.Value) },
         };
         if (report.Decision is { } decision)
             proto.Decision = (int)decision;

@@ -35,6 +35,9 @@ internal sealed record TransactionList(string Process, IReadOnlyList<Transaction
 internal sealed record TransactionStatus(TransactionId Id, CommitProtocol Protocol, string Place, string State, TimeSpan Age,
     string Awaited)
 {
+    /// <summary>Whether its place waits for the decision.</summary>
+    public bool IsUndecided => State is "in doubt" or "pre-committed" or "undecided";
+
     /// <summary>An upper bound on the serialized size, in bytes, in any encoding of the wire format.</summary>
     public int Size => 64 + 3 * (Id.Value.Length + Place.Length + State.Length + Awaited.Length);
 }

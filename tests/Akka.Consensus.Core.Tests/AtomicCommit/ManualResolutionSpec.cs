@@ -80,13 +80,45 @@ public sealed class ManualResolutionSpec
         Assert.Equal(Decision.Abort, Assert.Single(_role.Active).Decision);
     }
 
+    [Fact]
+    public void An_unknown_coordinator_should_count_as_lost_only_when_that_is_confirmed()
+    {
+        SetMembership(Membership.Founded([Self]));
+
+        Assert.Equal([Lost], Assert.IsType<TransactionReport>(Ask(Resolution.Abort, isForced: true)).UnknownNodes);
+        Assert.Empty(_role.Active);
+
+        Ask(Resolution.Abort, isForced: true, lost: [Lost]);
+        Assert.Equal(Decision.Abort, Assert.Single(_role.Active).Decision);
+    }
+
+    [Fact]
+    public void A_member_with_the_id_of_a_lost_coordinator_should_not_count_as_lost()
+    {
+        SetMembership(Membership.Founded([Self, Lost]));
+
+        Assert.IsType<RequestRefused>(Ask(Resolution.Commit, isForced: true, lost: [Lost]));
+    }
+
+    [Fact]
+    public void A_new_group_should_deliver_a_commit_that_a_participant_remembers()
+    {
+        SetMembership(Membership.Founded([Self]));
+
+        Say("b", new Acknowledged(Transfer, Decision.Commit));
+
+        Assert.Equal(Decision.Commit, Assert.Single(_role.Active).Decision);
+        Assert.IsType<RequestRefused>(Ask(Resolution.Abort, isForced: true, lost: [Lost]));
+    }
+
     private static Resolution For(Decision decision) => decision == Decision.Commit ? Resolution.Commit : Resolution.Abort;
 
     private static Resolution Against(Decision decision) => decision == Decision.Commit ? Resolution.Abort : Resolution.Commit;
 
-    private IReply Ask(Resolution action, bool isForced = false, ClientSecret? secret = null)
+    private IReply Ask(Resolution action, bool isForced = false, ClientSecret? secret = null, NodeId[]? lost = null)
     {
         var request = new ResolveTransaction(new("c"), 1, Self, Transfer.Id, action) { IsForced = isForced, Operator = secret ?? Secret };
+        request = request with { LostNodes = lost ?? [] };
         return Assert.Single(Receive(RoleAddress.Client(request.Client), request).Items.Select(e => e.Message).OfType<IReply>());
     }
 

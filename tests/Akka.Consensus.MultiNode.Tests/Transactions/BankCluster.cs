@@ -22,6 +22,9 @@ public sealed class BankCluster : IAsyncLifetime
     private RealCluster _cluster = null!;
     private ActorSystem _member = null!;
 
+    /// <summary>The member in this process.</summary>
+    public ExtendedActorSystem Member => (ExtendedActorSystem)_member;
+
     private BankClient Banks => new(_member);
 
     public async Task InitializeAsync()
@@ -137,7 +140,7 @@ public sealed class BankCluster : IAsyncLifetime
         return said!.Items.FirstOrDefault(t => t.Id.Value == id && t.Place == BankClient.BankOf(node) && t.State == "in doubt");
     }
 
-    private async Task<List<TransactionStatus>> TransactionsAsync() => [.. (await ListsAsync()).SelectMany(l => l.Items)];
+    internal async Task<List<TransactionStatus>> TransactionsAsync() => [.. (await ListsAsync()).SelectMany(l => l.Items)];
 
     private Task<IReadOnlyList<TransactionList>> ListsAsync() => TransactionLists.AskAsync(_member, CollectTime, Patience);
 

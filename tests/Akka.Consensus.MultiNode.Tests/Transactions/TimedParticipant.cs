@@ -14,6 +14,8 @@ internal sealed class TimedParticipant(string name, Func<Task> beforeVote, Actio
 
     public override string PersistenceId => name;
 
+    protected override void Recovered(IReadOnlySet<TransactionId> known) => _hasVoted = known.Count > 0;
+
     protected override void Prepare(TransactionId id, object operation) => beforeVote().PipeTo(Self, success: () => new Ready(id));
 
     protected override void Finish(TransactionId id, object operation, Decision decision)

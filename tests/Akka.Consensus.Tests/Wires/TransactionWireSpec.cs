@@ -62,6 +62,8 @@ public sealed class TransactionWireSpec : IDisposable
         new NeedDecision(Paxos) { IsUrgent = true },
         new Ask(Client, 3, TwoPhase) { NonParticipants = ["a"] },
         new ResolveTransaction(Client, 4, Paxos.Coordinator, Id, Resolution.Abandon) { IsForced = true },
+        new ResolveTransaction(Client, 4, Paxos.Coordinator, Id, Resolution.Abort) { LostNodes = [new("old-1")] },
+        new TransactionReport(4, Paxos.SerialNumber, Decision: null, []) { UnknownNodes = [new("old-1")] },
         new TransactionReport(4, Paxos.SerialNumber, Decision.Commit, [new ParticipantReport("a", Knowledge.NoRecord)]),
         new Acknowledged(Paxos, Decision.Commit),
         new Forget(Id),
