@@ -51,8 +51,14 @@ internal sealed record Locked(string Name, string? Leader) : Record;
 /// <summary>A caller is about to submit a transfer that changes these accounts. Other calls may repeat the transfer.</summary>
 internal sealed record Requested(Guid Call, Guid Transfer, string[] Writes) : Record;
 
-/// <summary>A caller has learned the outcome of a transfer, and how many entries each account had before it.</summary>
-internal sealed record Transferred(Guid Call, string Outcome, double BegunAt, Dictionary<string, int> Versions) : Record;
+/// <summary>A call has ended. A commit reports how many entries each account had before the transfer.</summary>
+internal sealed record Transferred(Guid Call, string Outcome, double BegunAt, Dictionary<string, int> Versions) : Record
+{
+    public const string Cancelled = nameof(Cancelled);
+
+    /// <summary>The call had no effect, and says nothing about other calls with its id.</summary>
+    public const string NotRun = nameof(NotRun);
+}
 
 /// <summary>All transfers of this member have ended, and it has read the accounts, on request also the dormant ones.</summary>
 internal sealed record Audited(Application.Statement[] Accounts, Application.Statement[]? Dormant) : Record;

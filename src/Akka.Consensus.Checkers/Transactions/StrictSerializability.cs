@@ -30,8 +30,10 @@ internal static class StrictSerializability
         var (id, intended, committedAt) = (calls.Key, calls.First().Writes, EndOf(calls));
         if (calls.All(call => call.IsCommitted == false))
             yield return $"{id} was aborted, but has written {written[0]}.";
-        if (calls.Any(call => call.IsCommitted == false && call.Start > committedAt))
+        else if (calls.Any(call => call.IsCommitted == false && call.Start > committedAt))
             yield return $"{id} was reported as aborted after its commit.";
+        else if (calls.Any(abort => abort.IsCommitted == false && !calls.Any(call => call.IsCommitted != false && call.End >= abort.Start)))
+            yield return $"{id} was reported as aborted, but a call that had already ended has committed it.";
         foreach (var key in intended.Except(written))
             yield return $"{id} has lost its write of {key}.";
         foreach (var (key, count) in written.CountBy(key => key).Where(write => write.Value > 1 || !intended.Contains(write.Key)))

@@ -21,7 +21,7 @@ internal class Account(string number) : TransactionalActor<Statement>(new Statem
     protected override Vote Check(Statement state, object operation, out string? reason)
     {
         var amount = ((Deposit)operation).Amount;
-        if (amount == PassivatingAmount)
+        if (amount == PassivatingAmount && number != Bank.Treasury)
             Context.Parent.Tell(new Passivate(PoisonPill.Instance));
         reason = state.Balance + amount < 0 ? "The balance is too low." : null;
         return reason is not null ? Vote.No : amount == 0 ? Vote.ReadOnly : Vote.Yes;

@@ -17,11 +17,14 @@ internal sealed record Deposit(Guid Transfer, long Amount);
 /// <param name="IsHeld">Whether a transfer is in doubt.</param>
 internal sealed record Statement(string Number, long Balance, Guid[] Applied, bool IsHeld = false);
 
-/// <summary>Sharded accounts with their journal in PostgreSQL, and the callers that move money between them.</summary>
+/// <summary>Sharded accounts and a singleton with their journal in PostgreSQL, and the callers that move money between them.</summary>
 internal sealed class Bank(ActorSystem system)
 {
     public const int Accounts = 100;
     public const long Initial = 1000;
+
+    /// <summary>The account that is a singleton.</summary>
+    public const string Treasury = "treasury";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly string Connection = $"Host={Environment.CurrentDirectory};Username=postgres";
@@ -48,6 +51,7 @@ internal sealed class Bank(ActorSystem system)
             }
             """, HoconAddMode.Prepend)
             .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
+            .WithSingleton<Bank>(Treasury, ParticipantActor.Supervised(PropsOf(Treasury)))
             .WithShardRegion<Account>("account", PropsOf, HashCodeMessageExtractor.Create(20, _ => null),
                 new ShardOptions { StateStoreMode = StateStoreMode.DData });
     }
@@ -62,6 +66,7 @@ internal sealed class Bank(ActorSystem system)
                 SubmitAsync(protocol, Transfer.Draw(Random.Shared), Submission.Commit),
                 SubmitAsync(protocol, Transfer.Draw(Random.Shared), Submission.Execute),
                 SubmitAsync(protocol, Transfer.DrawShared(), Submission.ExecuteWithId))),
+            RepeatAsync(TimeSpan.FromSeconds(4), () => CancelAndRepeatAsync(protocol, Transfer.Draw(Random.Shared))),
 
             // One in three is an overdraft, so that its recipient misses an abort. A lookup of ExecuteAsync would wake the accounts.
             RepeatAsync(DormantAccount.StopsAfter, () => SubmitAsync(protocol,
@@ -76,7 +81,8 @@ internal sealed class Bank(ActorSystem system)
     {
         _isClosed = true;
         await _background;
-        var asked = Enumerable.Range(0, Accounts).Select(id => _region.Ask<Statement>(new ShardingEnvelope($"{id}", "audit"), Patience));
+        var asked = Enumerable.Range(0, Accounts).Select(id => _region.Ask<Statement>(new ShardingEnvelope($"{id}", "audit"), Patience))
+            .Append(ActorRegistry.For(system).Get<Bank>().Ask<Statement>("audit", Patience));
         new Audited(await Task.WhenAll(asked), withDormant ? await ReadDormantAsync() : null).Write();
     }
 
@@ -116,31 +122,60 @@ internal sealed class Bank(ActorSystem system)
         }
     }
 
-    private async Task SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how)
+    /// <summary>The repeat gives up while the cancelled call's attempt may still wait. No later call could explain a commit.</summary>
+    private async Task CancelAndRepeatAsync(CommitProtocol protocol, Transfer transfer)
+    {
+        using var cancellation = new CancellationTokenSource(Moment());
+        await SubmitAsync(protocol, transfer, Submission.ExecuteWithId, 4 * Patience, cancellation.Token);
+        await SubmitAsync(protocol, transfer, Submission.ExecuteWithId, Moment(), CancellationToken.None);
+
+        static TimeSpan Moment() => TimeSpan.FromMilliseconds(Random.Shared.Next(1, 50));
+    }
+
+    private Task SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how) =>
+        SubmitAsync(protocol, transfer, how, Patience, CancellationToken.None);
+
+    private async Task SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how, TimeSpan timeout, CancellationToken stop)
     {
         var transactions = AtomicCommit.Get(system);
         var id = how == Submission.Execute ? null : $"{transfer.Id}";
         var transaction = transactions.Begin(new TransactionOptions { Protocol = protocol, Id = id });
         foreach (var (account, amount) in transfer.Parts)
-            transaction.EnlistEntity(_region, account, new Deposit(transfer.Id, amount));
+        {
+            if (account == Treasury)
+                transaction.EnlistSingleton(Treasury, new Deposit(transfer.Id, amount));
+            else
+                transaction.EnlistEntity(_region, account, new Deposit(transfer.Id, amount));
+        }
+
         var requested = new Requested(Guid.NewGuid(), transfer.Id, [.. transfer.Parts.Where(p => p.Amount != 0).Select(p => p.Account)]);
         requested.Write();
         try
         {
-            var outcome = await (how == Submission.Commit ? transaction.CommitAsync(Patience) : transaction.ExecuteAsync(Patience));
+            var outcome = how == Submission.Commit
+                ? await transaction.CommitAsync(timeout, stop)
+                : await transaction.ExecuteAsync(timeout, stop);
             while (outcome is InDoubt inDoubt)
-                outcome = await transactions.ResolveAsync(inDoubt, Patience);
+                outcome = await transactions.ResolveAsync(inDoubt, Patience, stop);
             var versions = outcome is Committed commit && commit.HasResults()
                 ? transfer.Parts.Index().ToDictionary(part => part.Item.Account, part => commit.ResultOf<int>(part.Index))
                 : [];
-            var isConflict = how != Submission.Commit && outcome is Aborted { Kind: AbortKind.Conflict };
-            new Transferred(requested.Call, isConflict ? "a conflict" : outcome.GetType().Name, requested.At, versions).Write();
+            var name = outcome switch
+            {
+                Aborted { Kind: AbortKind.Conflict } when how != Submission.Commit => "a conflict",
+                Aborted { Kind: AbortKind.Failed } failed => $"a failure ({failed.Reason})",
+                Aborted { Kind: AbortKind.Overloaded } => Transferred.NotRun,
+                _ => outcome.GetType().Name,
+            };
+            new Transferred(requested.Call, name, requested.At, versions).Write();
         }
         catch (ConsensusUnavailableException)
         {
-            // The exception says nothing about other calls with the id.
-            if (how != Submission.ExecuteWithId)
-                new Transferred(requested.Call, nameof(Aborted), requested.At, []).Write();
+            new Transferred(requested.Call, Transferred.NotRun, requested.At, []).Write();
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            new Transferred(requested.Call, Transferred.Cancelled, requested.At, []).Write();
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed record Transfer(Guid Id, (string Account, long Amount)[] Parts)
         random.NextBytes(id);
         random.Shuffle(accounts);
         random.Shuffle(amounts);
-        return new Transfer(new Guid(id), [.. accounts.Zip(amounts, (account, amount) => ($"{account}", amount))]);
+        return new Transfer(new Guid(id), [.. accounts.Select(account => account == 0 ? Bank.Treasury : $"{account}").Zip(amounts)]);
     }
 
     /// <summary>Derives a transfer from the clock, so that other members repeat it: at the same time, or up to a minute later.</summary>

@@ -72,9 +72,12 @@ internal static class BankAudit
 
     private static List<TransactionCall> HistoryOf(Run run) =>
     [
-        .. run.Deployment.Processes.SelectMany(p => p.Recorded<Requested>()).LeftJoin(TransfersOf(run), call => call.Call, end => end.Call,
-            (call, end) => new TransactionCall($"{call.Transfer}", call.At, end?.At ?? double.PositiveInfinity,
-                end?.Outcome switch { nameof(Committed) => true, nameof(Aborted) => false, _ => null }, call.Writes, end?.Versions ?? [])),
+        .. from call in run.Deployment.Processes.SelectMany(p => p.Recorded<Requested>())
+           join transfer in TransfersOf(run) on call.Call equals transfer.Call into ends
+           let end = ends.SingleOrDefault()
+           where end?.Outcome != Transferred.NotRun
+           select new TransactionCall($"{call.Transfer}", call.At, end?.At ?? double.PositiveInfinity,
+               end?.Outcome switch { nameof(Committed) => true, nameof(Aborted) => false, _ => null }, call.Writes, end?.Versions ?? []),
     ];
 
     private static IEnumerable<string> Judge(Statement[] active, Statement[] dormant, List<Transferred> transfers,
@@ -91,7 +94,12 @@ internal static class BankAudit
             yield return "No transfer of a dormant account was applied.";
         if (!history.Where(call => call.Reads.Count > 0).CountBy(call => call.Id).Any(calls => calls.Value > 1))
             yield return "No repeated transfer has returned its results.";
-        foreach (var wrong in transfers.Where(transfer => transfer.Outcome is not (nameof(Committed) or nameof(Aborted))))
+        if (!history.Exists(call => call.Reads.ContainsKey(Bank.Treasury)))
+            yield return "No transfer of the singleton was committed.";
+        if (!transfers.Exists(transfer => transfer.Outcome == Transferred.Cancelled))
+            yield return "No call was cancelled.";
+        string[] expected = [nameof(Committed), nameof(Aborted), Transferred.Cancelled, Transferred.NotRun];
+        foreach (var wrong in transfers.Where(transfer => !expected.Contains(transfer.Outcome)))
             yield return $"Call {wrong.Call} was reported as {wrong.Outcome}.";
         var writers = accounts.SelectMany(account => account.Applied, (account, id) => (account.Number, Id: $"{id}"));
         foreach (var anomaly in StrictSerializability.FindAnomalies(history, writers.ToLookup(entry => entry.Number, entry => entry.Id)))

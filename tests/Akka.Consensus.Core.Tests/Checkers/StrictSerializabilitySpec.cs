@@ -15,6 +15,8 @@ public sealed class StrictSerializabilitySpec
     [InlineData("a?12 X, b+34 x0, c+56 x1", "xa")]
     [InlineData("a?12 X, b-12 X, c+34 x0", "")]
     [InlineData("a-01 X, a?23 X, b+45 x1 X, a+67 x0 X", "xab")]
+    [InlineData("a?12 X, a-34 X, a?56 X", "xa")]
+    [InlineData("a?14 X, a-35 X", "xa")]
     public void A_legal_history_should_pass(string calls, string writers) => Assert.Empty(Check(calls, writers));
 
     [Theory]
@@ -30,6 +32,7 @@ public sealed class StrictSerializabilitySpec
     [InlineData("a+12 X, a+34 X", "xaa", "written x 2 times")]
     [InlineData("a-12 X", "xa", "was aborted")]
     [InlineData("a+12 X, a-34 X", "xa", "aborted after its commit")]
+    [InlineData("a?12 X, a-34 X", "xa", "had already ended")]
     [InlineData("a-12 X, b+12 x1", "", "never committed")]
     [InlineData("a+12 x0, b+34 X, a+56 x1", "xb", "different versions")]
     [InlineData("a+12 x0", "xb", "never called")]
