@@ -10,7 +10,10 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.Transactions;
 
-/// <summary>Keeps each bank node depositing into all banks, by two-phase commit and Paxos Commit. Each caller has one account.</summary>
+/// <summary>
+/// Keeps depositing into all banks, by two-phase commit and Paxos Commit. Each bank node calls <c>CommitAsync</c>, and this process calls
+/// <c>ExecuteAsync</c> with repeated ids. Each caller has one account.
+/// </summary>
 internal sealed class TransferLoad : IAsyncDisposable
 {
     private readonly ConcurrentQueue<(string Account, string Id, string Outcome)> _results = [];
@@ -26,6 +29,7 @@ internal sealed class TransferLoad : IAsyncDisposable
         _nodes = [.. cluster.Nodes.Select(id => new LocalNode(id, cluster.PortOf(id), cluster.FolderOf(id)))];
         var callers = _nodes.SelectMany(_ => new[] { CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit }, (node, by) => (node, by));
         _callers = [.. callers.Select((caller, i) => CallAsync(caller.node, caller.by, $"account-{i + 1}"))];
+        _callers.AddRange(RepeatAsync(CommitProtocol.TwoPhase, "account-49"), RepeatAsync(CommitProtocol.PaxosCommit, "account-50"));
     }
 
     /// <summary>Waits until each caller has another commit.</summary>
@@ -57,6 +61,35 @@ internal sealed class TransferLoad : IAsyncDisposable
     {
         _isStopped = true;
         await Task.WhenAll(_callers);
+    }
+
+    /// <summary>Calls each id twice at the same time until it commits, and once more later, when other versions may run.</summary>
+    private async Task RepeatAsync(CommitProtocol protocol, string account)
+    {
+        for (var committed = 0; !_isStopped; await Task.Delay(50))
+        {
+            if ((await Task.WhenAll(ExecuteAsync(committed), ExecuteAsync(committed))).Any(outcome => outcome is Committed))
+                _results.Enqueue((account, IdOf(committed++), TransferOutcomes.Committed));
+            if (committed > 0 && await ExecuteAsync(committed / 2) is Aborted or Forgotten)
+                _results.Enqueue((account, IdOf(committed / 2), TransferOutcomes.Aborted));
+        }
+
+        string IdOf(int number) => $"{account}/{number}";
+
+        async Task<TransactionOutcome?> ExecuteAsync(int number)
+        {
+            var transaction = AtomicCommit.Get(_member).Begin(new() { Id = IdOf(number), Protocol = protocol });
+            foreach (var bank in _nodes.Select(node => ((ExtendedActorSystem)_member).Provider.ResolveActorRef(BankClient.BankOf(node))))
+                transaction.Enlist(bank, new Posting { Transfer = IdOf(number), Account = account, Amount = 1 });
+            try
+            {
+                return await transaction.ExecuteAsync(TimeSpan.FromSeconds(3));
+            }
+            catch (ConsensusUnavailableException)
+            {
+                return null;
+            }
+        }
     }
 
     private async Task CallAsync(LocalNode teller, CommitProtocol protocol, string account)
