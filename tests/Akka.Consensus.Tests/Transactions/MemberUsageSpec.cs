@@ -49,6 +49,22 @@ public sealed class MemberUsageSpec
     }
 
     [Fact]
+    public void An_initializer_should_be_the_default_even_if_the_constructor_validates()
+    {
+        Assert.False(Lacks(new Validated(1), new Deposit(1)));
+        Assert.True(Lacks(new Validated(1) { Notify = false }, new Deposit(1)));
+    }
+
+    [Fact]
+    public void A_cache_that_creates_its_own_type_should_be_filled_once()
+    {
+        var copy = new Page(1);
+
+        Assert.Null(Dropped(new Page(1), copy));
+        Assert.Equal(2, copy.LastCreated());
+    }
+
+    [Fact]
     public void The_stored_hashes_should_never_change() =>
         Assert.Equal("5B4002BA22DF", Convert.ToHexString(new MemberUsage(new Box(new Later(1, 30))).ToHashes()!.Bytes.Span));
 
@@ -68,6 +84,24 @@ public sealed class MemberUsageSpec
         public bool Notify { get; init; } = true;
 
         public IReadOnlyList<string> Tags { get; init; } = [];
+    }
+
+    private sealed class Validated
+    {
+        public Validated(long amount) => Amount = amount > 0 ? amount : throw new ArgumentOutOfRangeException(nameof(amount));
+
+        public long Amount { get; }
+
+        public bool Notify { get; init; } = true;
+    }
+
+    private sealed class Page(int number)
+    {
+        private Page? _next;
+
+        public Page? Next => number < 100 ? _next ??= new Page(number + 1) : null;
+
+        public int LastCreated() => _next?.LastCreated() ?? number;
     }
 
     private sealed class Cached(long[] parts)

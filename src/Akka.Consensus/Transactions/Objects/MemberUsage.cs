@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Support;
+using static Akka.Consensus.Transactions.ApplicationCode;
 
 namespace Akka.Consensus.Transactions;
 
@@ -25,25 +26,33 @@ internal sealed class MemberUsage
     public MemberUsage(object? root, bool fillsCaches = false)
     {
         var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        var pending = new Stack<(object? Value, (string Parent, string Name) Path, bool IsUsed)>([(root, ("", ""), true)]);
+        var pending = new Stack<(object? Value, (string Parent, string Name) Path, bool IsUsed, bool Fills)>();
+        pending.Push((root, ("", ""), true, fillsCaches));
         while (pending.TryPop(out var next))
         {
-            var (value, path, isUsed) = next;
+            var (value, path, isUsed, fills) = next;
             _uses[path] = _uses.GetValueOrDefault(path) + (isUsed ? 1 : 0);
             if (value is null or string || value.GetType().IsPrimitive || !seen.Add(value))
                 continue;
             foreach (var item in ItemsOf(value) ?? Array.Empty<object>())
-                pending.Push((item, path, isUsed && !Equals(item, item is ValueType ? ZeroOf(item.GetType()) : null)));
+                pending.Push((item, path, isUsed && !Equals(item, item is ValueType ? ZeroOf(item.GetType()) : null), fills));
+            MayKeepUnknownFields |= value is Google.Protobuf.IMessage;
             var members = Members.GetOrAdd(value.GetType(), MembersOf);
-            if (fillsCaches && members.Length > 0)
+
+            // The content of a cache may have a cache of its own, and so on without end.
+            var unset = fills ? members.Select(member => member.Field).Where(field => field.GetValue(value) is null).ToArray() : [];
+            if (fills && members.Length > 0)
                 FillCaches(value);
             foreach (var member in members)
             {
                 var part = member.Field.GetValue(value);
-                pending.Push((part, (path.Name, member.Name), isUsed && !member.IsDefault(part)));
+                pending.Push((part, (path.Name, member.Name), isUsed && !member.IsDefault(part), fills && !unset.Contains(member.Field)));
             }
         }
     }
+
+    /// <summary>Whether it may write back data for which it has no member.</summary>
+    public bool MayKeepUnknownFields { get; }
 
     private IEnumerable<ushort> UsedHashes =>
         _uses.Where(use => use.Value > 0 && use.Key.Name.Length > 0).Select(use => HashOf(use.Key)).Distinct();
@@ -99,14 +108,20 @@ internal sealed class MemberUsage
         if (shape.IsOpaque || type.IsEnum || fields.Count == 0)
             return [];
 
-        // A serializer leaves a missing member as the constructor has set it.
+        // A finalizer that fails on a half-built instance would end the process.
+        if (shape.HasFinalizer)
+            return [.. fields.Select(field => new Member(field, ZeroOf(field.FieldType)))];
+
+        // A serializer leaves a missing member as the constructor has set it. Initializers run even if the arguments are then rejected.
         var constructor = type.GetConstructors().MinBy(candidate => candidate.GetParameters().Length);
         var parameters = constructor?.GetParameters() ?? [];
-        var blank = TryGet(() => constructor?.Invoke([.. parameters.Select(p => p.HasDefaultValue ? Type.Missing : null)]));
-        return [.. fields.Select(field => new Member(field, blank is null ? DeclaredDefaultOf(field) : field.GetValue(blank)))];
+        var blank = RuntimeHelpers.GetUninitializedObject(type);
+        var arguments = Array.ConvertAll(parameters, p => p.HasDefaultValue ? Type.Missing : null);
+        var isComplete = constructor is not null && TryGet(() => constructor.Invoke(blank, arguments) ?? blank) is not null;
+        return [.. fields.Select(field => new Member(field, (isComplete ? null : DeclaredDefaultOf(field)) ?? field.GetValue(blank)))];
 
         object? DeclaredDefaultOf(FieldInfo field) => Array.Find(parameters, p => p.HasDefaultValue
-            && ObjectComparison.NameOf(field).Equals(p.Name, StringComparison.OrdinalIgnoreCase))?.DefaultValue ?? ZeroOf(field.FieldType);
+            && ObjectComparison.NameOf(field).Equals(p.Name, StringComparison.OrdinalIgnoreCase))?.DefaultValue;
     }
 
     private static bool IsOfLibrary(Type type) => type.Namespace?.Split('.')[0] is "System" or "Newtonsoft" or "Google";
@@ -122,18 +137,6 @@ internal sealed class MemberUsage
         // The generated hash code of a record caches nothing, and would overflow the stack in a cycle.
         if (value.GetType().GetMethod(nameof(GetHashCode), Type.EmptyTypes)?.IsDefined(typeof(CompilerGeneratedAttribute)) == false)
             TryGet(() => value.GetHashCode());
-    }
-
-    private static object? TryGet(Func<object?> applicationCode)
-    {
-        try
-        {
-            return applicationCode();
-        }
-        catch (Exception)
-        {
-            return null;
-        }
     }
 
     private sealed record Member(FieldInfo Field, object? Default)

@@ -1,0 +1,73 @@
+using Akka.Actor;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
+using Google.Protobuf.WellKnownTypes;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>Operations whose members are not plain data, with real serializers.</summary>
+public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<TransactionNode>
+{
+    private OperationChecks Checks => OperationChecks.Of(node.System);
+
+    [Fact]
+    public void A_value_that_each_read_generates_again_should_count_as_lost()
+    {
+        Inspect(new Stamped(1), out var loss);
+
+        Assert.Contains("Stamped.Id is lost", loss, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_struct_that_cannot_be_compared_with_its_default_should_be_accepted()
+    {
+        var order = new Order([new Sku("tea")]);
+
+        var written = Inspect(order, out var loss);
+
+        Assert.Null(loss);
+        Assert.Null(Checks.FindUnknownMember(written, order));
+    }
+
+    [Fact]
+    public void A_computed_field_of_another_release_should_not_count_as_unknown()
+    {
+        var move = new Move("ada", 100);
+
+        Assert.Null(Checks.FindUnknownMember(WithComputedField(move), move));
+    }
+
+    [Fact]
+    public void The_same_bytes_should_prove_nothing_for_protobuf_which_keeps_unknown_fields()
+    {
+        var message = new Int64Value { Value = 100 };
+
+        Assert.NotNull(Checks.FindUnknownMember(WithComputedField(message), message));
+    }
+
+    private Operation WithComputedField(object operation) =>
+        Inspect(operation, out _) with { Members = Inspect(new ComputedMove("ada", 100), out _).Members };
+
+    private Operation Inspect(object operation, out string? loss) =>
+        Checks.Inspect(operation, Operations.Write((ExtendedActorSystem)node.System, operation), out loss);
+
+    private sealed record Stamped(long Amount)
+    {
+        public Guid Id { get; } = Guid.NewGuid();
+    }
+
+    private sealed record ComputedMove(string Account, long Amount)
+    {
+        internal bool IsCredit { get; } = Amount > 0;
+    }
+
+    private sealed record Order(Sku[] Items);
+
+    private readonly record struct Sku(string Code)
+    {
+        public bool Equals(Sku other) => Code.Trim() == other.Code.Trim();
+
+        public override int GetHashCode() => Code.Trim().GetHashCode(StringComparison.Ordinal);
+    }
+}
