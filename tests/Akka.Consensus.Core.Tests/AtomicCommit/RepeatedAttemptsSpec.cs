@@ -110,6 +110,19 @@ public sealed class RepeatedAttemptsSpec
         Assert.IsType<Step.InDoubt>(WithSilentParticipant(AbortCause.Timeout));
     }
 
+    [Fact]
+    public void A_timeout_should_name_the_conflict_that_has_used_up_the_time()
+    {
+        var execution = new Execution(Tag with { IsRepeatable = false }, Settings.Patience, Settings);
+        execution.Start();
+        execution.OnOutcome(TimeSpan.Zero, Begin(Tag),
+            new Outcome(1, Decision.Abort, "the seat is reserved") { Details = [new VoteDetail(0, AbortCause.Conflict, null, 0)] });
+
+        var last = execution.OnAbort(Settings.Patience, new Abort(AbortCause.Timeout, 0, $"{Abort.NoVote}p1"));
+
+        Assert.EndsWith("the seat is reserved", Assert.IsType<Step.Aborted>(last).Abort.Reason, StringComparison.Ordinal);
+    }
+
     private static Step WithSilentParticipant(AbortCause cause)
     {
         var execution = new Execution(Tag, TimeSpan.Zero, Settings);

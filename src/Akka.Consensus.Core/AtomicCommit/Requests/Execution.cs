@@ -14,6 +14,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     private readonly SortedDictionary<int, Operation?> _results = [];
     private RequestTag _request = request with { Barriers = [0] };
     private Abort? _abort;
+    private string? _lastConflict;
     private bool _mayRetry;
     private bool _isCommitted;
     private bool _isForgotten;
@@ -66,7 +67,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
                 if (outcome.Details is [{ Barrier: not 0 and var token }])
                     _request = _request with { Barriers = [.. _request.Barriers.Append(token).TakeLast(Transaction.MaxParticipants)] };
                 else if (_abort.Cause == AbortCause.Conflict)
-                    _request = _request with { HadConflict = true };
+                    (_request, _lastConflict) = (_request with { HadConflict = true }, _abort.Reason);
                 return _abort.Cause == AbortCause.Timeout ? new Step.Diagnose(attempt) : OnAbort(now, _abort);
             case OutcomeForgotten:
                 _isForgotten = true;
@@ -182,7 +183,14 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     {
         Invariant.Require(_abort is not null && !_isCommitted, "only an aborted attempt ends a call as aborted");
         if (IsTransient)
-            return new(_abort with { Cause = AbortCause.Timeout, Participant = silent ?? _abort.Participant });
+        {
+            // The deadline often cuts the last attempt short, whose reason then hides why the others have failed.
+            var reason = _abort.Cause == AbortCause.Conflict || _lastConflict is null
+                ? _abort.Reason
+                : $"{_abort.Reason}; in an earlier attempt, {_lastConflict}";
+            return new(new Abort(AbortCause.Timeout, silent ?? _abort.Participant, reason));
+        }
+
         var isPartial = _abort.Cause == AbortCause.Overloaded && MayShareId;
         return new(isPartial ? _abort with { Reason = $"{_abort.Reason.TrimEnd('.')}. {OnlyThisCall}" } : _abort);
     }
