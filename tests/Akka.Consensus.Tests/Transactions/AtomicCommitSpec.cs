@@ -199,10 +199,10 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         Assert.Throws<ArgumentException>(() => commit.Begin(new() { Id = "" }));
 
         Assert.Equal(new Committed(), await transaction.CommitAsync(Patience));
-        Assert.Contains("committed already",
+        Assert.Contains("has already run",
             Assert.Throws<InvalidOperationException>(() => transaction.Enlist(there, new Move("b", 1))).Message,
             StringComparison.Ordinal);
-        Assert.Contains("committed already",
+        Assert.Contains("has already run",
             (await Assert.ThrowsAsync<InvalidOperationException>(() => transaction.CommitAsync(Patience))).Message,
             StringComparison.Ordinal);
         var second = Begin(new() { Id = "once" }, here, there, 1);
