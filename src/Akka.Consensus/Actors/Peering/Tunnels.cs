@@ -34,8 +34,10 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
         if (_tunnels.Count >= most)
             Stop(_tunnels.OrderBy(t => t.Value.UsedAt).Take((most + 1) / 2).Select(t => t.Key));
         var through = passes;
-        var props = Props.Create(() => new Tunnel(client, through, isMember)).WithDispatcher("akka.consensus.dispatcher");
-        return Use(client, context.ActorOf(props.WithDeploy(Deploy.Local)));
+
+        // In this order, because Akka's Deploy.Local erases a dispatcher that is already set.
+        var props = Props.Create(() => new Tunnel(client, through, isMember)).WithDeploy(Deploy.Local);
+        return Use(client, context.ActorOf(props.WithDispatcher("akka.consensus.dispatcher")));
     }
 
     /// <summary>Stops the tunnels of clients that have been silent for a minute.</summary>
