@@ -39,7 +39,8 @@ internal sealed record ResolveTransaction(ClientId Client, long Number, NodeId N
 
     /// <inheritdoc/>
     public override bool IsSound =>
-        base.IsSound && Node.IsSound && Id.IsSound && Enum.IsDefined(Action) && LostNodes.Count <= Transaction.MaxParticipants;
+        base.IsSound && Node.IsSound && Id.IsSound && Enum.IsDefined(Action) && LostNodes.Count <= Transaction.MaxParticipants
+        && LostNodes.All(node => node.IsSound);
 }
 
 internal sealed record ParticipantReport(string Name, Knowledge Knowledge);
