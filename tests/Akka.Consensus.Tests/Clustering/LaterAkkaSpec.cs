@@ -62,11 +62,13 @@ public sealed class LaterAkkaSpec : ClusteredHosts
             .AddHocon($"{LeasePath}.lease-class = \"{typeof(PoolLease).AssemblyQualifiedName}\"", HoconAddMode.Prepend)
             .WithShardRegion<ShardRegion>("many", _ => Props.Create<Runner>(), ByText, InDistributedData));
         var entity = await Find<ShardRegion>(host).Ask<ActorRefWithCell>("with-hyphen", Patience);
+        var locks = ReplicatedLocks.Get(host.System());
+        var lease = Assert.Single(await locks.ListAsync(), held => held.Name.EndsWith("hyphen", StringComparison.Ordinal));
 
         entity.Parent.Stop();
 
-        await UntilAsync(async () =>
-            !(await ReplicatedLocks.Get(host.System()).ListAsync()).Any(held => held.Name.EndsWith("hyphen", StringComparison.Ordinal)));
+        // A repeated message of the coordinator may start the shard again, under a new token.
+        await UntilAsync(async () => !(await locks.ListAsync()).Any(held => held.Token == lease.Token));
     }
 
     private static async Task RunWithRenamedTypesAsync()
