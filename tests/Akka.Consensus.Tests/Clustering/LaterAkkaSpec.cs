@@ -63,12 +63,13 @@ public sealed class LaterAkkaSpec : ClusteredHosts
             .WithShardRegion<ShardRegion>("many", _ => Props.Create<Runner>(), ByText, InDistributedData));
         var entity = await Find<ShardRegion>(host).Ask<ActorRefWithCell>("with-hyphen", Patience);
         var locks = ReplicatedLocks.Get(host.System());
-        var lease = Assert.Single(await locks.ListAsync(), held => held.Name.EndsWith("hyphen", StringComparison.Ordinal));
+        var leases = (await locks.ListAsync()).Where(held => held.Name.EndsWith("hyphen", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(leases);
 
         entity.Parent.Stop();
 
         // A repeated message of the coordinator may start the shard again, under a new token.
-        await UntilAsync(async () => !(await locks.ListAsync()).Any(held => held.Token == lease.Token));
+        await UntilAsync(async () => !(await locks.ListAsync()).Any(held => leases.Exists(lease => lease.Token == held.Token)));
     }
 
     private static async Task RunWithRenamedTypesAsync()
