@@ -7,7 +7,7 @@ namespace Akka.Consensus;
 internal static class UnknownKeys
 {
     /// <summary>Sections that are passed on unchanged. Their keys are not checked.</summary>
-    private static readonly string[] Foreign = ["dispatcher", "state-dispatcher", "state-machines", "maps"];
+    private static readonly string[] Foreign = ["dispatcher", "state-dispatcher", "transaction-dispatcher", "state-machines", "maps"];
 
     /// <summary>What Akka.Persistence reads from the section of any journal plugin.</summary>
     private static readonly string[] OfPersistence = Below("journal", """

@@ -77,7 +77,7 @@ public sealed partial class ConsensusSettingsSpec
 
     // Keys that other components read: the Akka.Persistence plugins, the dispatchers and the transport.
     private static readonly string[] OfOthers = ["journal.", "snapshot-store.", "dispatcher.", "state-dispatcher.",
-        "tls.", "allow-plaintext"];
+        "transaction-dispatcher.", "tls.", "allow-plaintext"];
 
     /// <summary>The keys of all numbers, durations and switches in reference.conf that these settings read.</summary>
     private static readonly string[] Known =

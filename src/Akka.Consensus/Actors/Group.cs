@@ -136,7 +136,7 @@ internal sealed class Group : UntypedActor
         var consensus = _consensus;
         var router = _router;
         var child = Props.Create(() => new RoleActor(role, begin, consensus, router)).WithDeploy(Deploy.Local)
-            .WithDispatcher(role is Role.Proposer or Role.Acceptor ? "akka.consensus.dispatcher" : "akka.consensus.state-dispatcher");
+            .WithDispatcher(DispatcherOf(role));
 
         // With a full disk a role does not fail at its start, but when it has to vote. So it counts as recovered only after running for
         // longer than the maximum back-off.
@@ -147,6 +147,13 @@ internal sealed class Group : UntypedActor
             BackoffSupervisor.Props(options).WithDeploy(Deploy.Local).WithDispatcher("akka.consensus.dispatcher"), RolePaths.NameOf(role));
         _children.Add(Context.Watch(supervisor), () => Supervise(role, begin));
     }
+
+    private static string DispatcherOf(Role role) => role switch
+    {
+        Role.Proposer or Role.Acceptor => "akka.consensus.dispatcher",
+        Role.Coordinator or Role.CommitAcceptor => "akka.consensus.transaction-dispatcher",
+        _ => "akka.consensus.state-dispatcher",
+    };
 
     /// <summary>Starts the actor that serves clients outside the cluster.</summary>
     private void OpenGateway()

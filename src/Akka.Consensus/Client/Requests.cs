@@ -79,7 +79,7 @@ internal sealed class Requests : IExtension
         return new Requests(settings, ClientRuntime.Real, system.WhenTerminated, limit =>
         {
             var props = Props.Create(() => new RequestClientActor(settings, transport, limit));
-            var actor = system.SystemActorOf(props.WithDispatcher("akka.consensus.dispatcher"), "consensus-requests");
+            var actor = system.SystemActorOf(props.WithDispatcher("akka.consensus.transaction-dispatcher"), "consensus-requests");
             return message => actor.Tell(message);
         });
     }

@@ -7,18 +7,29 @@ using Akka.Persistence;
 namespace Akka.Consensus.Journal;
 
 /// <summary>
-/// Writes the rows of a node's roles with group commit: all rows that arrive during one sync go into the next write. Thread-safe.
+/// Writes the rows of a node's roles with group commit: the rows that arrive during one sync go into the next write. Each role has a
+/// limited share of a write, so the log's rows never wait for a backlog of transactions. Thread-safe.
 /// </summary>
 internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = null)
 {
-    private const int MaxRows = 400;
+    /// <summary>How many rows of one role a write takes. A role tolerates a crash between any two of its rows.</summary>
+    public const int MaxRowsOfRole = 256;
 
-    private readonly ConcurrentQueue<Request> _waiting = new();
+    private readonly ConcurrentQueue<Request> _arrived = new();
 
-    private sealed record Request(WriteMessages Asked, IActorRef Journal)
+    // At most one for each role. Only the store's thread uses it.
+    private readonly List<Request> _unanswered = [];
+
+    private sealed class Request(WriteMessages asked, IActorRef journal)
     {
-        public IReadOnlyList<IPersistentRepresentation> Rows { get; } =
-            [.. Asked.Messages.OfType<AtomicWrite>().SelectMany(w => (IEnumerable<IPersistentRepresentation>)w.Payload)];
+        public WriteMessages Asked => asked;
+
+        public IActorRef Journal => journal;
+
+        public Queue<IPersistentRepresentation> Unwritten { get; } =
+            new(asked.Messages.OfType<AtomicWrite>().SelectMany(w => (IEnumerable<IPersistentRepresentation>)w.Payload));
+
+        public bool IsAnswered { get; set; }
     }
 
     /// <summary>Writes a role's rows, and reports success or failure to the role.</summary>
@@ -26,24 +37,38 @@ internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = n
     /// <param name="journal">The journal plugin's actor.</param>
     public void Add(WriteMessages asked, IActorRef journal)
     {
-        _waiting.Enqueue(new Request(asked, journal));
-        table.Thread.Post(WriteWaiting);
+        var request = new Request(asked, journal);
+        _arrived.Enqueue(request);
+        table.Thread.Post(() =>
+        {
+            // No later work of the thread may come between its writes: a restarted role must read all rows of its predecessor.
+            while (!request.IsAnswered)
+                WriteNext();
+        });
     }
 
-    private void WriteWaiting()
+    private void WriteNext()
     {
-        var (batch, rows) = (new List<Request>(), new List<IPersistentRepresentation>());
-        while (rows.Count < MaxRows && _waiting.TryDequeue(out var next))
+        while (_arrived.TryDequeue(out var next))
+            _unanswered.Add(next);
+        var rows = new List<IPersistentRepresentation>();
+        foreach (var request in _unanswered)
         {
-            batch.Add(next);
-            rows.AddRange(next.Rows);
+            for (var taken = 0; taken < MaxRowsOfRole && request.Unwritten.TryDequeue(out var row); taken++)
+                rows.Add(row);
         }
 
-        // After a failure it is unknown what was written.
+        // After a failure it is unknown what was written, so the remaining rows must not follow.
         var failure = table.Thread.Try(() => Write(rows));
         using var scope = new InlineScope();
-        foreach (var request in batch)
-            Answer(request, failure);
+        foreach (var request in _unanswered)
+        {
+            request.IsAnswered = failure is not null || request.Unwritten.Count == 0;
+            if (request.IsAnswered)
+                Answer(request, failure);
+        }
+
+        _unanswered.RemoveAll(request => request.IsAnswered);
     }
 
     private void Write(List<IPersistentRepresentation> rows)
