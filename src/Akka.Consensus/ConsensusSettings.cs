@@ -112,6 +112,7 @@ public sealed class ConsensusSettings
             MaxQueued = AtLeastOne(config, "transactions.max-waiting"),
             MaxAttempts = AtLeastOne(config, "transactions.max-concurrent"),
             IdRetention = Positive(config, "transactions.id-retention"),
+            OutcomeRetention = new[] { new CommitSettings().Patience, Positive(config, "transactions.id-retention") }.Max(),
             MaxReceiptBytes = Bytes(config, "transactions.max-id-memory"),
             MaxAnswerDelay = new[] { new CommitSettings().MaxAnswerDelay, RequestTimeout / 2 }.Min(),
             OperatorSecret = Limits.OperatorSecret,

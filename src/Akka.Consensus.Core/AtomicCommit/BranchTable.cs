@@ -52,6 +52,11 @@ internal sealed class BranchTable
 
     public void Remove(TransactionId id) => _open.Remove(id);
 
+    /// <inheritdoc cref="RecentOutcomes{TKey, T}.Expire"/>
+    public void Expire(int least, Predicate<TransactionResult> hasExpired) => _ended.Expire(least, hasExpired);
+
+    public void TrimExcess() => _ended.TrimExcess();
+
     /// <summary>Transactions without a vote are not part of it.</summary>
     public ParticipantCheckpoint CreateCheckpoint() => new(
         [.. Open.Where(b => b.State != BranchState.Voting)
@@ -65,8 +70,11 @@ internal sealed class BranchTable
         _ended.Clear();
         _left.Clear();
         _forgotten.Restore(kept.Forgotten);
+
+        // Releases up to 0.6 store only the times of receipts. The newest of those tells whether the participant was busy just now.
+        var latest = kept.Receipts.Select(receipt => receipt.At).DefaultIfEmpty().Max();
         foreach (var outcome in kept.Ended)
-            _ended.Add(outcome);
+            _ended.Add(outcome.At == default ? outcome with { At = latest } : outcome);
         foreach (var left in kept.Left)
             _left.Add(left);
     }

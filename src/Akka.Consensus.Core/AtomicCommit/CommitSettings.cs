@@ -31,6 +31,12 @@ internal sealed record CommitSettings
     /// <summary>The number of ended transactions whose outcome is remembered.</summary>
     public int MaxOutcomes { get; init; } = 10_000;
 
+    /// <summary>An entity drops older outcomes. A transaction that arrives later than this after a younger one may be aborted.</summary>
+    public TimeSpan OutcomeRetention { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>The number of outcomes that an entity keeps beyond <see cref="OutcomeRetention"/>.</summary>
+    public int MinOutcomes { get; init; } = 128;
+
     /// <summary>The maximum number of aborts that one node repeats.</summary>
     public int MaxAborts { get; init; } = 1024;
 

@@ -81,9 +81,13 @@ internal sealed record LeftReadOnly(TransactionId Id, long Nonce, SerialNumber S
 
 /// <summary>A participant has refused the transaction and will never vote yes.</summary>
 [DataContract]
-internal sealed record Refused(TransactionId Id, long Nonce, SerialNumber Serial, string Reason, Receipt? Receipt = null) : IEvent;
+internal sealed record Refused(TransactionId Id, long Nonce, SerialNumber Serial, string Reason, Receipt? Receipt = null) : IEvent
+{
+    /// <inheritdoc cref="TransactionResult.At"/>
+    public TimeSpan At { get; init; }
+}
 
-/// <summary>A participant that voted yes has learned the decision. An attempt has the time for its receipt.</summary>
+/// <summary>A participant that voted yes has learned the decision. The time is that of its wall clock.</summary>
 [DataContract]
 internal sealed record BranchDecided(TransactionId Id, Decision Decision, TimeSpan At = default) : IEvent;
 

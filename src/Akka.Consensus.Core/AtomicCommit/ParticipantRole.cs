@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 
@@ -18,6 +19,9 @@ internal class ParticipantRole : IRole
     private readonly RequestHistory _history;
     private readonly AttemptScheduler _scheduler;
     private readonly UnstoredForgets _forgets;
+
+    // Null beside an external resource, which knows transactions only by their ids. Its participant must recognize those for longer.
+    private readonly Expiry? _expiry;
     private long _latestTimestamp;
 
     /// <summary>Creates a participant with an empty state.</summary>
@@ -33,6 +37,7 @@ internal class ParticipantRole : IRole
         _history = new RequestHistory(this, settings);
         _scheduler = new AttemptScheduler(this, _history, settings, isOneJournal);
         _forgets = new UnstoredForgets(settings);
+        _expiry = isOneJournal ? new Expiry(_table, _history, settings) : null;
         Receipts = new Receipts(settings);
     }
 
@@ -106,7 +111,7 @@ internal class ParticipantRole : IRole
                 Apply(branch, decided);
                 break;
             case BranchFinished finished when Find(finished.Id) is { } branch:
-                Apply(branch);
+                Apply(branch, at: default);
                 break;
             case BranchForgotten forgotten:
                 _table.Remove(forgotten.Id);
@@ -126,6 +131,7 @@ internal class ParticipantRole : IRole
     /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
+        _expiry?.Shrink(now, effects);
         foreach (var branch in Branches)
         {
             (branch.Since, branch.HeardAt, branch.HasRecovered) = (now, now, branch.IsInDoubt);
@@ -189,6 +195,9 @@ internal class ParticipantRole : IRole
                 foreach (var id in _forgets.TakeDue())
                     Store(new BranchForgotten(id), effects);
                 break;
+            case ExpiryDue:
+                _expiry?.Shrink(now, effects);
+                break;
             case ReceiptQuery query:
                 _history.OnQuery(now, from, query, effects);
                 break;
@@ -201,6 +210,7 @@ internal class ParticipantRole : IRole
         }
 
         _scheduler.Admit(now, effects);
+        _expiry?.Expire(now, effects);
     }
 
     /// <summary>Follows a correction of the wall clock. Receipts keep their age, so that none expires early.</summary>
@@ -254,7 +264,7 @@ internal class ParticipantRole : IRole
         if (Find(id) is not { State: BranchState.Finishing } branch)
             return;
         Store(new BranchFinished(id), effects);
-        Apply(branch);
+        Apply(branch, at: default);
         Acknowledge(branch, effects);
     }
 
@@ -266,7 +276,7 @@ internal class ParticipantRole : IRole
         var isFinal = cause == AbortCause.Refused && branch.Request is { IsRepeatable: true };
         var receipt = isFinal ? RequestHistory.ReceiptOf(branch, now + WallClockOffset, reason ?? "") : null;
         Drop(branch);
-        Refuse(branch.Transaction, reason ?? "", effects, receipt);
+        Refuse(now, branch.Transaction, reason ?? "", effects, receipt);
         branch.Detail = DetailOf(branch, cause, result: null) with { Barrier = barrier };
         branch.SendVote(Vote.No, reason, effects);
     }
@@ -311,11 +321,23 @@ internal class ParticipantRole : IRole
         else if (_table.OutcomeOf(transaction) is { } outcome)
             AnswerEnded(from, prepare, outcome, effects);
         else if (MayHaveForgotten(transaction))
-            effects.SendWhenDurable(from, new Unknown(transaction));
+            AnswerUnknown(now, from, transaction, effects);
         else if (_table.IsIdInUse(transaction.Id))
-            RefuseDuplicateId(prepare, effects);
+            RefuseDuplicateId(now, prepare, effects);
         else
             Open(now, prepare, effects);
+    }
+
+    private void AnswerUnknown(TimeSpan now, RoleAddress from, Transaction transaction, Effects effects)
+    {
+        SealIfForgotten(now, transaction, effects);
+        effects.SendWhenDurable(from, new Unknown(transaction));
+    }
+
+    private void SealIfForgotten(TimeSpan now, Transaction transaction, Effects effects)
+    {
+        if (_expiry?.SealFor(transaction) is { } seal)
+            Refuse(now, seal, Expiry.SealReason, effects);
     }
 
     private static void VoteAgain(RoleAddress from, Participant known, Effects effects)
@@ -340,13 +362,13 @@ internal class ParticipantRole : IRole
     }
 
     /// <summary>Another transaction has the same id. If that one is already durable, refuses the new one for good.</summary>
-    private void RefuseDuplicateId(Prepare prepare, Effects effects)
+    private void RefuseDuplicateId(TimeSpan now, Prepare prepare, Effects effects)
     {
         var transaction = prepare.Transaction;
         if (_table.IsVoting(transaction.Id))
             return;
         var reason = $"another transaction has the id {transaction.Id}";
-        Refuse(transaction, reason, effects);
+        Refuse(now, transaction, reason, effects);
         NewBranch(transaction, prepare.Operation).SendVote(Vote.No, reason, effects);
     }
 
@@ -384,7 +406,9 @@ internal class ParticipantRole : IRole
             // This participant was not asked to prepare, voted no or read-only, or has forgotten the transaction.
             branch = NewBranch(transaction, Operation.None);
             if (isOvertaken || IsNew(transaction))
-                OnDecisionWithoutVote(decide, effects);
+                OnDecisionWithoutVote(now, decide, effects);
+            else
+                SealIfForgotten(now, transaction, effects);
             branch.State = BranchState.Done;
         }
 
@@ -415,13 +439,13 @@ internal class ParticipantRole : IRole
         if (branch.State == BranchState.Voting)
         {
             Invariant.Require(decision == Decision.Abort, "AC2: commit only if all voted yes");
-            Refuse(branch.Transaction, NeverVoted, effects);
+            Refuse(now, branch.Transaction, NeverVoted, effects);
             Abandon(now, branch, effects);
             Acknowledge(branch, effects);
             return;
         }
 
-        var decided = new BranchDecided(branch.Transaction.Id, decision, branch.Request is null ? default : now + WallClockOffset);
+        var decided = new BranchDecided(branch.Transaction.Id, decision, now + WallClockOffset);
         Store(decided, effects);
         Apply(branch, decided);
         effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision, branch.IsReadOnly));
@@ -451,7 +475,7 @@ internal class ParticipantRole : IRole
         }
         else if (branch is null && (_table.HasLeft(transaction) || MayHaveForgotten(transaction)))
         {
-            effects.SendWhenDurable(from, new Unknown(transaction));
+            AnswerUnknown(now, from, transaction, effects);
         }
         else if (MayHaveLostVotes || (branch is null && _table.IsVoting(transaction.Id)))
         {
@@ -460,7 +484,7 @@ internal class ParticipantRole : IRole
         }
         else
         {
-            Refuse(transaction, "another participant was in doubt before this one had voted", effects);
+            Refuse(now, transaction, "another participant was in doubt before this one had voted", effects);
             if (branch is not null)
                 Abandon(now, branch, effects);
             effects.SendWhenDurable(from, new Decide(transaction, Decision.Abort));
@@ -486,11 +510,11 @@ internal class ParticipantRole : IRole
     /// coordinator forget a commit that is not yet applied. So a write precedes it, which then fails because the other instance has taken
     /// its position in the journal. If the write succeeds, the journal has lost the vote.
     /// </summary>
-    private void OnDecisionWithoutVote(Decide decide, Effects effects)
+    private void OnDecisionWithoutVote(TimeSpan now, Decide decide, Effects effects)
     {
         if (decide.Decision == Decision.Abort)
         {
-            Refuse(decide.Transaction, NeverVoted, effects);
+            Refuse(now, decide.Transaction, NeverVoted, effects);
             return;
         }
 
@@ -523,16 +547,19 @@ internal class ParticipantRole : IRole
         branch.SendVote(Vote.ReadOnly, reason: null, effects);
     }
 
-    private void Refuse(Transaction transaction, string reason, Effects effects, Receipt? receipt = null)
+    private void Refuse(TimeSpan now, Transaction transaction, string reason, Effects effects, Receipt? receipt = null)
     {
-        var refused = new Refused(transaction.Id, transaction.Nonce, transaction.SerialNumber, reason, receipt);
+        var refused = new Refused(transaction.Id, transaction.Nonce, transaction.SerialNumber, reason, receipt)
+        {
+            At = now + WallClockOffset,
+        };
         Store(refused, effects);
         Apply(refused);
     }
 
     private void Apply(Refused refused)
     {
-        _table.Add(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason));
+        _table.Add(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason) { At = refused.At });
         if (refused.Receipt is { } receipt)
             Receipts.Add(receipt);
     }
@@ -601,17 +628,17 @@ internal class ParticipantRole : IRole
         }
 
         if (_isOneJournal)
-            Apply(branch);
+            Apply(branch, decided.At);
     }
 
     /// <summary>
     /// The decision is carried out. After an abort the branch is dropped: anyone who asks can only learn that the transaction was aborted.
     /// </summary>
-    private void Apply(Participant branch)
+    private void Apply(Participant branch, TimeSpan at)
     {
         branch.State = BranchState.Done;
         Attempts.Remove(branch);
-        _table.Add(TransactionResult.Of(branch.Transaction, branch.Decision!.Value));
+        _table.Add(TransactionResult.Of(branch.Transaction, branch.Decision!.Value) with { At = at });
         if (branch.Decision == Decision.Abort)
             _table.Remove(branch.Transaction.Id);
     }

@@ -54,9 +54,26 @@ internal sealed class RecentOutcomes<TKey, T>(int capacity, ForgottenSerials for
         if (!_byKey.TryAdd(ended.Key, [ended]))
             _byKey[ended.Key].Add(ended);
         _order.Enqueue(ended);
-        if (_order.Count <= capacity)
-            return;
+        if (_order.Count > capacity)
+            DropOldest();
+    }
 
+    /// <summary>Drops the oldest transactions as long as they have expired, but keeps at least the given number.</summary>
+    public void Expire(int least, Predicate<T> hasExpired)
+    {
+        while (_order.Count > least && hasExpired(_order.Peek()))
+            DropOldest();
+    }
+
+    /// <summary>Releases the unused capacity.</summary>
+    public void TrimExcess()
+    {
+        _byKey.TrimExcess();
+        _order.TrimExcess();
+    }
+
+    private void DropOldest()
+    {
         var oldest = _order.Dequeue();
         forgotten.Add(oldest.Serial);
         if (_byKey[oldest.Key] is { Count: > 1 } sameKey)

@@ -9,6 +9,9 @@ namespace Akka.Consensus.Core.AtomicCommit;
 internal sealed record TransactionResult(TransactionId Id, long Nonce, SerialNumber Serial, Decision Decision, string? Reason = null)
     : IPastTransaction<TransactionId>
 {
+    /// <summary>When a participant learned the outcome, on its wall clock; zero at a voter.</summary>
+    public TimeSpan At { get; init; }
+
     TransactionId IPastTransaction<TransactionId>.Key => Id;
 
     /// <summary>The result of a transaction.</summary>

@@ -74,7 +74,10 @@ internal static class TransactionEventMapping
             Owner = OwnerFrom(stored.Prepared.Owner),
         },
         Body.Refused => new Refused(new TransactionId(stored.Refused.Id), (long)stored.Refused.Nonce, FromProto(stored.Refused.Serial),
-            stored.Refused.Reason, RequestMapping.FromProto(stored.Refused.Receipt)),
+            stored.Refused.Reason, RequestMapping.FromProto(stored.Refused.Receipt))
+        {
+            At = TimeSpan.FromTicks(stored.Refused.AtTicks),
+        },
         Body.BranchDecided => new BranchDecided(new TransactionId(stored.BranchDecided.Id), (Decision)stored.BranchDecided.Decision,
             TimeSpan.FromTicks(stored.BranchDecided.AtTicks)),
         Body.BranchFinished => new BranchFinished(new TransactionId(stored.BranchFinished)),
@@ -99,7 +102,7 @@ internal static class TransactionEventMapping
     private static Proto.EndedTransaction Write(Refused refused)
     {
         var proto = Write(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason));
-        proto.Receipt = RequestMapping.ToProto(refused.Receipt);
+        (proto.Receipt, proto.AtTicks) = (RequestMapping.ToProto(refused.Receipt), refused.At.Ticks);
         return proto;
     }
 
@@ -241,7 +244,8 @@ internal static class TransactionEventMapping
             Id = ended.Id.Value,
             Nonce = (ulong)ended.Nonce,
             Serial = Write(ended.Serial),
-            Decision = (int)ended.Decision
+            Decision = (int)ended.Decision,
+            AtTicks = ended.At.Ticks,
         };
         if (ended.Reason is { } reason)
             proto.Reason = reason;
@@ -250,5 +254,8 @@ internal static class TransactionEventMapping
 
     private static TransactionResult FromProto(Proto.EndedTransaction proto) =>
         new(new TransactionId(proto.Id), (long)proto.Nonce, FromProto(proto.Serial), (Decision)proto.Decision,
-        proto.HasReason ? proto.Reason : null);
+        proto.HasReason ? proto.Reason : null)
+        {
+            At = TimeSpan.FromTicks(proto.AtTicks),
+        };
 }

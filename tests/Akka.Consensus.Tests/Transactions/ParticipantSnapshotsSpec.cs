@@ -156,6 +156,26 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         }
     }
 
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, false)]
+    public void A_snapshot_that_has_mostly_expired_should_be_replaced_once(bool hasLaterEvent, bool hasProblem, bool expected)
+    {
+        var plan = new ParticipantSnapshots(1000, _ => { }, _ => { });
+        var outcomes = Enumerable.Repeat(new TransactionResult(new("t"), 1, default, Decision.Commit), 10_000);
+        plan.Recovered(new SnapshotMetadata("a", 50, DateTime.MinValue), new ParticipantCheckpoint([], [.. outcomes], [], []));
+        if (hasLaterEvent)
+            plan.Replayed(51);
+        if (hasProblem)
+            plan.KeepRecovered();
+
+        Assert.False(plan.TryBegin(outcomes: 10_000));
+        Assert.Equal(expected, plan.TryBegin(outcomes: 128));
+        plan.Failed();
+        Assert.False(plan.TryBegin(outcomes: 128));
+    }
+
     [Fact(DisplayName = "Without an explicitly configured snapshot store, no snapshots should be taken")]
     public void Without_a_chosen_store_there_should_be_no_snapshots()
     {

@@ -141,6 +141,8 @@ public sealed class TransactionWireSpec : IDisposable
         {
             Receipts = [Receipt],
         },
+        new Refused(Id, -1, Serial, "why") { At = Receipt.At },
+        new ParticipantCheckpoint([], [new TransactionResult(Id, -1, Serial, Decision.Commit) { At = Receipt.At }], [], []),
         new VotesEnded("name", Serial, Decision.Abort, "why"),
         new VotesEnded("name", Serial, Decision.Commit, null),
         new VotesEnded("name", Serial, null, null),
@@ -180,7 +182,7 @@ public sealed class TransactionWireSpec : IDisposable
     [Fact(DisplayName = "Every message that leaves its node, and every event, should have a sample here")]
     public void Every_message_and_event_should_have_a_sample()
     {
-        IMessage[] reminders = [new WoundsDue(), new ForgettingDue(), new QueriesDue()];
+        IMessage[] reminders = [new WoundsDue(), new ForgettingDue(), new QueriesDue(), new Core.AtomicCommit.Entities.ExpiryDue()];
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent.Concat(reminders).ToArray()));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Stored));
     }

@@ -33,6 +33,11 @@ internal class Receipts(CommitSettings settings)
 
     public int Count => _byKey.Count;
 
+    /// <summary>Whether <see cref="ExpireExcess"/> will have something to drop.</summary>
+    public bool HasExcess => Math.Max(_repeatable.Bytes, _others.Bytes) > MinBytes;
+
+    private long MinBytes => Math.Min(settings.MinReceiptBytes, settings.MaxReceiptBytes / 2);
+
     public IEnumerable<Receipt> Items =>
         _repeatable.UnorderedItems.Concat(_others.UnorderedItems).Select(item => item.Element).Where(IsCurrent);
 
@@ -62,6 +67,20 @@ internal class Receipts(CommitSettings settings)
             Restore(receipt);
     }
 
+    /// <summary>Drops expired receipts although none is added. The latest stay, also those of generated ids.</summary>
+    public void ExpireExcess(TimeSpan wallClock)
+    {
+        DropExpired(_repeatable, wallClock);
+        DropExpired(_others, wallClock);
+    }
+
+    public void TrimExcess()
+    {
+        _byKey.TrimExcess();
+        _repeatable.TrimExcess();
+        _others.TrimExcess();
+    }
+
     protected virtual bool HasExpired(Receipt receipt, TimeSpan wallClock) => wallClock - receipt.At > settings.IdRetention;
 
     private void Restore(Receipt receipt)
@@ -74,12 +93,16 @@ internal class Receipts(CommitSettings settings)
 
     private void Expire(TimeSpan wallClock)
     {
-        while (_repeatable.Bytes > Math.Min(settings.MinReceiptBytes, settings.MaxReceiptBytes / 2)
-            && HasExpired(_repeatable.Peek(), wallClock))
-            DropOldest(_repeatable);
+        DropExpired(_repeatable, wallClock);
         var room = Math.Max(MinUnrepeatableBytes, settings.MaxReceiptBytes - _repeatable.Bytes);
         while (_others.Bytes > room || (_others.Count > 0 && HasExpired(_others.Peek(), wallClock)))
             DropOldest(_others);
+    }
+
+    private void DropExpired(Pool pool, TimeSpan wallClock)
+    {
+        while (pool.Bytes > MinBytes && HasExpired(pool.Peek(), wallClock))
+            DropOldest(pool);
     }
 
     private void DropOldest(Pool pool)

@@ -59,6 +59,12 @@ internal sealed class RequestBarriers(CommitSettings settings)
         Add(kept);
     }
 
+    public void TrimExcess()
+    {
+        _byKey.TrimExcess();
+        _byTime.TrimExcess();
+    }
+
     public void Expire(TimeSpan wallClock)
     {
         while (_byTime.TryPeek(out var oldest, out var at) && wallClock - at > settings.IdRetention)

@@ -17,6 +17,9 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
     /// <inheritdoc cref="ParticipantRole.WallClockOffset"/>
     public TimeSpan WallClockOffset { get; set; }
 
+    /// <summary>Whether <see cref="Expire"/> will have something to drop.</summary>
+    public bool CanShrink => Receipts.HasExcess || !_barriers.IsEmpty;
+
     private Receipts Receipts => role.Receipts;
 
     public static Receipt ReceiptOf(Participant branch, TimeSpan at, string? refusal) =>
@@ -56,6 +59,18 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
         }
 
         _barriers.Add(fence.Barriers);
+    }
+
+    public void Expire(TimeSpan now)
+    {
+        Receipts.ExpireExcess(now + WallClockOffset);
+        _barriers.Expire(now + WallClockOffset);
+    }
+
+    public void TrimExcess()
+    {
+        Receipts.TrimExcess();
+        _barriers.TrimExcess();
     }
 
     public ParticipantCheckpoint AddTo(ParticipantCheckpoint kept) =>

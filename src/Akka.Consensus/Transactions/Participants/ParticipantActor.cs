@@ -226,7 +226,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                     Restore(kept);
                 else
                     RestoreForeign(offer.Snapshot);
-                _snapshots.Plan.Recovered(offer.Metadata);
+                _snapshots.Plan.Recovered(offer.Metadata, offer.Snapshot as ParticipantCheckpoint);
                 break;
             case RecoveryCompleted when !Checks.CheckJournal(hasGaps: _replay.Count < LastSequenceNr) || !CheckState():
                 Context.Stop(Self);
@@ -335,7 +335,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         if (!_effects.TryExecute())
             return;
-        if (_snapshots.Plan.TryBegin(Role.Receipts.Count))
+        if (_snapshots.Plan.TryBegin(Role.Receipts.Count, Role.OutcomeCount))
             _snapshots.Take(() => _owners.Sign(CreateCheckpoint()), WhenDurable);
         if (Role.Branches.Count == 0)
             Wiring.Active.Forget(Wiring.Name);
@@ -418,9 +418,15 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _replay.Reach(LastSequenceNr);
         var (ofState, mayStart) = CompleteRecovery();
         if ((ofState ?? _replay.Problem) is { } problem)
+        {
             Checks.ReportState(problem, mayStart);
+            _snapshots.Plan.KeepRecovered();
+        }
         else
+        {
             Problems.ResolveEntity(PersistenceId);
+        }
+
         return mayStart;
     }
 

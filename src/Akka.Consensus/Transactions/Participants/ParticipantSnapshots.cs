@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Support;
 using Akka.Persistence;
 
@@ -12,8 +13,17 @@ namespace Akka.Consensus.Transactions;
 /// <param name="deleteSnapshots">Deletes snapshots.</param>
 internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEvents, Action<SnapshotSelectionCriteria> deleteSnapshots)
 {
+    // Fewer outcomes and receipts are not worth a snapshot of their own.
+    private const int MinSaving = 1000;
+
     private readonly JournalSweeper _sweeper = new(deleteEvents);
     private int _events;
+
+    // The number of outcomes and receipts in the newest snapshot.
+    private int _entries;
+
+    // Without a later event, a new snapshot would overwrite the newest, and a failure would delete it.
+    private bool _hasLaterEvent;
     private bool _isUnderWay;
     private bool _isDemanded;
 
@@ -21,16 +31,16 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     public long Durable { get; private set; }
 
     /// <summary>A snapshot was recovered.</summary>
-    public void Recovered(SnapshotMetadata snapshot)
+    public void Recovered(SnapshotMetadata snapshot, ParticipantCheckpoint? kept = null)
     {
-        Durable = snapshot.SequenceNr;
+        (Durable, _entries) = (snapshot.SequenceNr, kept is null ? 0 : kept.Ended.Count + kept.Receipts.Count);
         _sweeper.Recovered(snapshot.SequenceNr + 1, replacesAllBefore: false);
     }
 
     /// <summary>An event was replayed.</summary>
     public void Replayed(long sequenceNr)
     {
-        _events++;
+        Stored();
         _sweeper.Recovered(sequenceNr, replacesAllBefore: false);
     }
 
@@ -38,7 +48,10 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     public void Start() => _sweeper.Start();
 
     /// <summary>An event is stored.</summary>
-    public void Stored() => _events++;
+    public void Stored() => (_events, _hasLaterEvent) = (_events + 1, true);
+
+    /// <summary>The recovery has found a problem, which an early snapshot would hide.</summary>
+    public void KeepRecovered() => _entries = 0;
 
     /// <summary>Makes a snapshot due after the next event.</summary>
     public void Hasten() => _events = Math.Max(_events, interval.GetValueOrDefault() - 1);
@@ -49,12 +62,15 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
 
     /// <summary>Whether a snapshot is due. If so, it counts as in progress from now on.</summary>
     /// <param name="receipts">Each snapshot has them all, so with many of them snapshots are less frequent.</param>
-    public bool TryBegin(int receipts = 0)
+    /// <param name="outcomes">If most outcomes and receipts have expired, a smaller snapshot is due, for a faster start.</param>
+    public bool TryBegin(int receipts = 0, int outcomes = 0)
     {
-        var isDue = _isDemanded || (_events >= interval && _events >= receipts / 4);
+        var hasShrunk = _hasLaterEvent && _entries >= (2 * (receipts + outcomes)) + MinSaving;
+        var isDue = _isDemanded || hasShrunk || (_events >= interval && _events >= receipts / 4);
         if (_isUnderWay || interval is null || !isDue)
             return false;
         (_isUnderWay, _isDemanded, _events) = (true, false, 0);
+        (_entries, _hasLaterEvent) = (receipts + outcomes, false);
         return true;
     }
 
