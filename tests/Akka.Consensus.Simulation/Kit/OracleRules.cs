@@ -83,6 +83,7 @@ internal static class OracleRules
         ["T3"] = "a call returns the true outcome, and a repeat the first one with its results; no call returns a conflict, or gives "
             + "up early",
         ["T4"] = "no transaction passes an older one that waits for a conflicting key",
+        ["T8"] = "an entity never votes yes on a transaction that it has ended or called unknown, even after a replay without expiry",
 
         // Together
         ["locked"] = "a participant that holds locks votes yes only when it has them, and releases none before it knows the decision",

@@ -70,7 +70,7 @@ internal sealed class AbortsHaveACause(Bank bank) : TransactionChecker(bank)
             || world.IsExcused(Excuse.AttemptMeetsASlowNetwork,
                 run.Request is not null && world.Plan.DelayMax >= Bank.Plan.Settings.RetryInterval.TotalMicroseconds)
             || world.IsExcused(Excuse.AbortBesideAnAttacker, Bank.Plan.HasAttacker)
-            || Bank.IsIdReused(run.Transaction) || Bank.ExceedsOutcomes() || Bank.ExceedsRoom();
+            || Bank.IsIdReused(run.Transaction) || Bank.ExceedsOutcomes() || Bank.ExceedsRoom() || Bank.CameTooLate(run.Transaction);
     }
 }
 

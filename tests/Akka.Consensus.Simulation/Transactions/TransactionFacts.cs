@@ -45,6 +45,9 @@ internal sealed class TransactionFacts(World world) : Observer
         /// <summary>What each coordinator has durably decided.</summary>
         public SortedDictionary<string, Decision> Coordinated { get; } = new(StringComparer.Ordinal);
 
+        /// <summary>Whether an entity has durably treated it as forgotten.</summary>
+        public bool IsSealed { get; set; }
+
         /// <summary>The first decision, and whose it was.</summary>
         public (Decision Decision, string By)? First { get; set; }
     }
@@ -115,6 +118,9 @@ internal sealed class TransactionFacts(World world) : Observer
                     world.Violate("AC4", $"{name} refuses {TransactionKey.Of(fact.Transaction)} after it had voted yes");
                 fact.Refused.Add(name);
                 Decide(fact, Decision.Abort, name);
+                break;
+            case Refused seal when Find(seal.Id, ~seal.Nonce) is { } late:
+                late.IsSealed = true;
                 break;
             case BranchDecided decided:
                 Decide(name, OpenAt(name, decided.Id), decided.Decision);

@@ -83,6 +83,9 @@ internal sealed record TransactionsPlan
     /// <summary>Whether outcomes are forgotten so soon that concurrent transactions may still be running.</summary>
     public bool IsForgetful => Settings.MaxOutcomes < new CommitSettings().MaxOutcomes;
 
+    /// <summary>Whether the outcomes of entities expire during the run.</summary>
+    public bool HasExpiry => Settings.OutcomeRetention < new CommitSettings().OutcomeRetention;
+
     /// <summary>Whether coordinators or participants have small limits on concurrent work.</summary>
     public bool HasSmallLimits { get; init; }
 
@@ -179,7 +182,7 @@ internal sealed record TransactionsPlan
             };
         }
 
-        return plan with
+        plan = plan with
         {
             Faults = plan.Protocol == CommitProtocol.ThreePhase ? Timely(faults, random) : faults,
             Settings = plan.Protocol == CommitProtocol.ThreePhase
@@ -192,7 +195,20 @@ internal sealed record TransactionsPlan
             ThinkMax = plan.Protocol == CommitProtocol.ThreePhase ? random.Pick([20 * Ms, 50 * Ms, 200 * Ms]) : plan.ThinkMax,
             HasAttacker = random.Percent(20),
         };
+        return plan is { IsForgetful: true, IsOneJournal: true } && random.Percent(50) ? plan.WithExpiry(random) : plan;
     }
+
+    /// <summary>Lets entities drop outcomes by age, often while transactions with lower serial numbers are still running.</summary>
+    public TransactionsPlan WithExpiry(Prng random) => this with
+    {
+        Settings = Settings with
+        {
+            OutcomeRetention = TimeSpan.FromMilliseconds(random.Pick([50, 500, 2000])),
+            MinOutcomes = random.Pick([0, 1, 4]),
+        },
+    };
+
+    public string DescribeExpiry() => $"entities keep outcomes for {Settings.OutcomeRetention}, and then the last {Settings.MinOutcomes}";
 
     /// <summary>Describes the plan in a few lines.</summary>
     public IEnumerable<string> Describe() =>
@@ -208,6 +224,7 @@ internal sealed record TransactionsPlan
         Lost is null ? "no participant is lost for ever" : $"{Lost} is lost for ever, from {LossAt / Ms} ms on",
         $"of {Settings.MaxOutcomes} transactions the outcome is remembered; {Settings.MaxActive} may be under way, and "
             + $"{Settings.MaxWaiting} requests wait",
+        DescribeExpiry(),
     ];
 
     /// <summary>

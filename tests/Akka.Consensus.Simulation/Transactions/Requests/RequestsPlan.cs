@@ -51,7 +51,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             Questions = random.Pick([10, 50]),
             Reuses = random.Pick([0, 0, 10]),
         };
-        return new RequestsPlan(commit)
+        var plan = new RequestsPlan(commit)
         {
             Databases = random.Pick([0, 0, 0, 1, 2]),
             Keys = random.Pick([1, 2, 4, 8]),
@@ -61,6 +61,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             HasMoves = random.Percent(50),
             Cancellations = random.Pick([0, 10, 30]),
         };
+        return random.Percent(40) ? plan with { Commit = commit.WithExpiry(random) } : plan;
     }
 
     public IEnumerable<string> Describe() =>
@@ -72,6 +73,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
         $"{Cancellations} % of the calls replace a cancelled one",
         $"{Commit.Settings.MaxQueued} may wait; ids stay for {Commit.Settings.IdRetention} in {Commit.Settings.MaxReceiptBytes} bytes; "
             + $"{Commit.Settings.MaxOutcomes} outcomes are remembered",
+        Commit.DescribeExpiry(),
     ];
 
     private static CommitSettings DrawSettings(Prng random)

@@ -41,6 +41,8 @@ internal sealed class RequestsRun
         var faults = new FaultInjector(World, new TransactionsRun.Model(_shop.Bank));
         faults.Start();
         faults.Begin();
+        var expiry = new ExpiryOracles(_shop);
+        _shop.Bank.Group.Observers.Add(expiry);
         _shop.Clients.ForEach(client => Repeat(Commit.ThinkMax, () => Submit(client)));
         _shop.Resources.ForEach(resource => Repeat(4 * Schedule.Second,
             () => resource.Host.Call<ParticipantRole>((core, _, effects) => effects.Persist(resource.CheckpointOf(core)))));
@@ -68,6 +70,7 @@ internal sealed class RequestsRun
         Await(() => _shop.Pending.Where(call => call.Start <= healedAt).Select(call => $"{call} has not returned under load"));
         _isClosed = true;
         Await(() => _shop.Pending.Select(call => $"{call} has not returned").Concat(_shop.Resources.SelectMany(r => Remains(r.Host))));
+        expiry.AwaitSmallEntities();
         _shop.Oracles.CheckHistory(_shop.Resources);
     }
 

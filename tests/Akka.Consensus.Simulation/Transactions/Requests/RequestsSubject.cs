@@ -19,6 +19,7 @@ internal enum RequestProbe
     WriterMetReaders,
     WaitedInADatabase,
     Wounded,
+    LateMessageWasSealed,
 }
 
 /// <summary><c>ExecuteAsync</c>. The bank's checkers run too, but their mutants are in <see cref="TransactionsSubject"/>.</summary>
@@ -35,9 +36,10 @@ internal sealed class RequestsSubject : Subject
     [
         RequestOracles.Serializable, RequestOracles.Once, RequestOracles.TrueOutcome, RequestOracles.OldestFirst,
         Liveness.Rule(RequestOracles.CallsEnd),
+        ExpiryOracles.NeverApplied, Liveness.Rule(ExpiryOracles.Shrinks),
     ];
 
-    public override IReadOnlyList<Mutant> Mutants => RequestMutants.All;
+    public override IReadOnlyList<Mutant> Mutants { get; } = [.. RequestMutants.All, .. ExpiryMutants.All];
 
     public override RunResult Run(RunRequest request) => new RequestsRun(request, new RequestCores()).Run(request.Seed);
 }
