@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Members;
@@ -253,6 +254,19 @@ public sealed class ForgottenTransactionSpec
         Assert.IsType<Resolver>(Assert.Single(again.Active));
     }
 
+    [Fact]
+    public void A_leader_should_ask_the_acceptors_if_only_the_participants_have_forgotten()
+    {
+        var role = NewCoordinators();
+        var late = NewPaxos(TakeSerial(role));
+        Receive(role, Client, new Run(Id, 99, late, [.. late.Participants.Select(_ => Operation)], TimeSpan.FromSeconds(1)));
+
+        foreach (var participant in late.Participants)
+            Receive(role, At(participant), new Unknown(late));
+
+        Assert.False(Assert.Single(role.Active).IsForgotten);
+    }
+
     [Fact(DisplayName = "A coordinator that only assigns serial numbers should compact its journal too")]
     public void Serial_numbers_alone_should_lead_to_a_checkpoint()
     {
@@ -338,7 +352,7 @@ public sealed class ForgottenTransactionSpec
     {
         var effects = new Effects();
         role.Receive(TimeSpan.Zero, Coordinator, message, effects);
-        return Assert.Single(effects.Items).Message;
+        return Assert.Single(effects.Items, e => e.Event is not Refused { Reason: Expiry.SealReason }).Message;
     }
 
     private void Receive(IRole role, RoleAddress from, IMessage message) => role.Receive(TimeSpan.Zero, from, message, _effects);

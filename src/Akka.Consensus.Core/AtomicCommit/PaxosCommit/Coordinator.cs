@@ -260,7 +260,9 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             OnAcceptorForgot(now, from.Node);
         else if (from.Role == Role.Participant && Transaction.Participants.Contains(from.Name))
             _participantsThatForgot.Add(from.Name);
-        if (_participantsThatForgot.Count == Transaction.Participants.Length)
+
+        // Entities forget sooner than acceptors, which can still tell the client of an abort, so that it tries again.
+        if (_participantsThatForgot.Count == Transaction.Participants.Length && (_acceptorsThatForgot.Count > 0 || IsStuck(now)))
         {
             GiveUp(effects);
         }

@@ -131,7 +131,7 @@ internal sealed class RequestOracles(Bank bank) : Observer
         _ when DeniesEarlierAttempts(call) && _earlierAttempts[call].Any(IsCommitted) => "an earlier attempt has committed",
         Step.NotFound when _afterCommit.Contains(call) => "it was committed before the call",
         Step.NotFound when CallsOf(call.Request).Any(other => IsRefused(other) && other.End < call.Start) => "it was refused before",
-        Step.Forgotten when !bank.ExceedsOutcomes() => "nothing may be forgotten yet",
+        Step.Forgotten when !bank.ExceedsOutcomes() && !call.Attempts.Exists(bank.CameTooLate) => "nothing may be forgotten yet",
         _ => null,
     };
 
