@@ -45,6 +45,9 @@ internal class CoordinatorState
     /// <summary>The aborts that some participants have not acknowledged.</summary>
     public IReadOnlyCollection<AbortDecided> Aborting => _aborting.Values;
 
+    /// <summary>All serial numbers are higher. Entities may have forgotten lower ones from an earlier group with the same id.</summary>
+    public long SerialFloor { private get; init; }
+
     /// <summary>The number of remembered outcomes.</summary>
     public int OutcomeCount => _ended.Count;
 
@@ -69,7 +72,7 @@ internal class CoordinatorState
     }
 
     /// <summary>Assigns a serial number. Send messages that contain it only when its reservation is durable.</summary>
-    public long NextSerial(Effects effects) => _rounds.Next(Ballot.Zero, effects).Round;
+    public long NextSerial(Effects effects) => _rounds.Next(Ballot.Zero with { Round = SerialFloor }, effects).Round;
 
     /// <summary>Whether this node may have assigned a serial number.</summary>
     public bool MayHaveAssigned(long serial) => serial <= _rounds.LastReserved;

@@ -36,6 +36,7 @@ internal sealed class Group : UntypedActor
             ResetFloor = settings.IsForDevelopment
                 ? Core.Members.BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch)
                 : null,
+            SerialFloor = settings.IsForDevelopment ? (long)(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMicroseconds : 0,
             HasStoodBy = Journal.StandByMark.Exists(settings.DataDirectory),
         };
         Supervise(Role.Acceptor, NewAcceptor);

@@ -38,6 +38,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     /// <summary>See <see cref="LeaderRole.ResetFloor"/>. Only the first proposer gets it.</summary>
     public long? ResetFloor { private get; set; }
 
+    /// <inheritdoc cref="CoordinatorState.SerialFloor"/>
+    public long SerialFloor { private get; init; }
+
     public Acceptor NewAcceptor() => new(self, quorum, _limits, random.NextInt64()) { Migration = Format1Entry.Migrate };
 
     public AdministeredLeader NewProposer()
@@ -99,6 +102,6 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
 
     public AcceptorRole NewCommitAcceptor() => new(self, settings.Commit);
 
-    public CoordinatorRole NewCoordinator() =>
-        new(self, quorum.Members, settings.Commit, new CoordinatorState(self, settings.Commit), (ulong)random.NextInt64());
+    public CoordinatorRole NewCoordinator() => new(self, quorum.Members, settings.Commit,
+        new CoordinatorState(self, settings.Commit) { SerialFloor = SerialFloor }, (ulong)random.NextInt64());
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Consensus.Transactions;
 using Akka.Event;
@@ -24,11 +25,16 @@ public sealed class TransactionNode : IAsyncLifetime
 
     public ActorSystem System { get; private set; } = null!;
 
+    /// <summary>Further configuration.</summary>
+    public string Hocon { get; init; } = "";
+
+    internal Setup? Setup { get; init; }
+
     private string ApplicationStore => $"Data Source={Path.Combine(_folder, "application.db")};Pooling=false";
 
     public async Task InitializeAsync()
     {
-        System = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
+        var config = ConfigurationFactory.ParseString(Hocon).WithFallback(ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = ERROR
               {{TestCluster.LongTimeouts}}
@@ -55,7 +61,9 @@ public sealed class TransactionNode : IAsyncLifetime
                   provider-name = "SQLite.MS" } }
               }
             }
-            """).WithFallback(SqlPersistence.DefaultConfiguration));
+            """)).WithFallback(SqlPersistence.DefaultConfiguration);
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
+        System = ActorSystem.Create("consensus", Setup is null ? setup : setup.And(Setup));
         Cluster.Cluster.Get(System).Join(Cluster.Cluster.Get(System).SelfAddress);
         await using var held = await ReplicatedLocks.Get(System).Get("is it up").AcquireAsync(Patience);
 
