@@ -120,6 +120,7 @@ public sealed class ConsensusSettings
         RefusesDroppedData = config.GetSwitch("transactions.refuse-dropped-data", Section);
         TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");
+        PruneEventsAfter = Retention(config, "transactions.prune-events-after");
         CopiesMutableState = config.GetSwitch("transactions.copy-mutable-state", Section);
         Check();
     }
@@ -224,6 +225,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The number of events after which a transaction participant takes a snapshot.</summary>
     public int ParticipantSnapshotInterval { get; }
+
+    /// <summary>The age at which entities and singletons may delete their events; null if they keep them.</summary>
+    internal TimeSpan? PruneEventsAfter { get; }
 
     /// <summary>Whether transactional actors protect a mutable state against changes in place, unless they override that.</summary>
     internal bool CopiesMutableState { get; }
@@ -423,6 +427,15 @@ public sealed class ConsensusSettings
             throw new ConsensusConfigurationException($"{Section}{key} must be greater than zero.");
         return value <= Durations.Day
             ? value : throw new ConsensusConfigurationException($"{Section}{key} must not be longer than a day.");
+    }
+
+    private static TimeSpan? Retention(Config config, string key)
+    {
+        if (SettingValues.ParseSwitch(config.GetString(key, "off") ?? "") == false)
+            return null;
+        var value = config.GetDuration(key, Section);
+        return value >= Durations.Day && value <= 365 * Durations.Day
+            ? value : throw new ConsensusConfigurationException($"{Section}{key} must be off, or from 1d to 365d.");
     }
 
     private static int AtLeastOne(Config config, string key) => AtLeast(1, config, key);

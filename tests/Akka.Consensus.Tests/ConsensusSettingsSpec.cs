@@ -35,6 +35,9 @@ public sealed partial class ConsensusSettingsSpec
     [InlineData("client.contact-points = [\"127.0.0.1:4053\"]", "client.contact-points")]
     [InlineData("max-batch-bytes = 0", "max-batch-bytes")]
     [InlineData("max-pending = 0", "max-pending")]
+    [InlineData("transactions.prune-events-after = on", "transactions.prune-events-after")]
+    [InlineData("transactions.prune-events-after = 23h", "transactions.prune-events-after")]
+    [InlineData("transactions.prune-events-after = 366d", "transactions.prune-events-after")]
     [InlineData("hand-over-timeout = 0s", "hand-over-timeout")]
     [InlineData("client.max-operations = 0", "client.max-operations")]
     [InlineData("client.max-backoff = 1ms", "client.max-backoff")]
@@ -95,6 +98,7 @@ public sealed partial class ConsensusSettingsSpec
         var another = key switch
         {
             "auto-replace-after" => "10m",
+            "transactions.prune-events-after" => "7d",
             "voters" or "max-voters" or "max-learners" => "7",
             _ => Another(Reference(key)),
         };

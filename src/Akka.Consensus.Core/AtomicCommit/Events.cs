@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 
 namespace Akka.Consensus.Core.AtomicCommit;
@@ -153,4 +154,10 @@ internal sealed record ParticipantCheckpoint(IReadOnlyList<BranchSnapshot> Branc
 
     /// <summary>The <see cref="Prepared.Owner"/> of the latest vote.</summary>
     public string? Owner { get; init; }
+
+    /// <summary>The marks of <see cref="JournalPruning"/>, oldest first; empty if it is off.</summary>
+    public IReadOnlyList<PruningMark> Marks { get; init; } = [];
+
+    /// <inheritdoc cref="JournalPruning.DeletedUpTo"/>
+    public long DeletedUpTo { get; init; }
 }

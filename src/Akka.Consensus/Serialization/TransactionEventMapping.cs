@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Body = Akka.Consensus.Serialization.Proto.TransactionEvent.BodyOneofCase;
 
@@ -156,6 +157,8 @@ internal static class TransactionEventMapping
             Owner = kept.Owner ?? "",
             Receipts = { kept.Receipts.Select(RequestMapping.ToProto) },
             Barriers = { kept.Barriers.Select(RequestMapping.ToProto) },
+            Marks = { kept.Marks.Select(mark => new Proto.PruningMark { SequenceNr = mark.SequenceNr, AtTicks = mark.At.Ticks }) },
+            DeletedUpTo = kept.DeletedUpTo,
         };
         proto.Branches.AddRange(kept.Branches.Select(Write));
         proto.Ended.AddRange(kept.Ended.Select(Write));
@@ -171,6 +174,8 @@ internal static class TransactionEventMapping
         {
             Receipts = proto.Receipts.Select(receipt => RequestMapping.FromProto(receipt)).ToArray(),
             Barriers = proto.Barriers.Select(RequestMapping.FromProto).ToArray(),
+            Marks = proto.Marks.Select(mark => new PruningMark(mark.SequenceNr, TimeSpan.FromTicks(mark.AtTicks))).ToArray(),
+            DeletedUpTo = proto.DeletedUpTo,
             Owner = OwnerFrom(proto.Owner),
         };
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Transactions;
 using Akka.Persistence;
 using Xunit;
@@ -174,6 +175,24 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         Assert.Equal(expected, plan.TryBegin(outcomes: 128));
         plan.Failed();
         Assert.False(plan.TryBegin(outcomes: 128));
+    }
+
+    [Fact]
+    public void Pruning_should_continue_in_steps_where_it_has_stopped()
+    {
+        var (deleted, pruning) = (new List<long>(), new JournalPruning(TimeSpan.FromDays(1)));
+        var plan = new ParticipantSnapshots(1, deleted.Add, _ => { }) { Pruning = pruning };
+        var kept = new ParticipantCheckpoint([], [], [], []) { DeletedUpTo = 100 };
+        kept = kept with { Marks = [.. Enumerable.Range(1, 5).Select(day => new PruningMark(400 * day, TimeSpan.FromDays(day)))] };
+        plan.Recovered(new SnapshotMetadata("a", 9000, DateTime.MinValue), kept);
+        plan.Start();
+
+        pruning.AddTo(kept, kept.Marks[^1]);
+        plan.Saved(new SnapshotMetadata("a", 9001, DateTime.MinValue));
+        plan.Swept(deleted[0]);
+
+        Assert.Equal([356L, 400L], deleted);
+        Assert.Equal(356, pruning.AddTo(kept, kept.Marks[^1]).DeletedUpTo);
     }
 
     [Fact(DisplayName = "Without an explicitly configured snapshot store, no snapshots should be taken")]

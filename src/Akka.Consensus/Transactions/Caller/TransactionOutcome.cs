@@ -91,7 +91,7 @@ public sealed record Aborted(string Reason) : TransactionOutcome
 /// The outcome is no longer known, because the transaction completed too long ago. It may have been committed or aborted. Never treat this
 /// as an abort: a retry may apply it twice. Check the data itself.
 /// </summary>
-/// <remarks>Each voter and each participant remembers the last 10,000 completed transactions.</remarks>
+/// <remarks>Each voter remembers the last 10,000 completed transactions. A participant may remember fewer.</remarks>
 /// <param name="Id">The transaction.</param>
 public sealed record Forgotten(TransactionId Id) : TransactionOutcome;
 

@@ -39,6 +39,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly ReplayCheck _replay;
     private readonly SnapshotSearch _search;
     private readonly SnapshotWriter _snapshots;
+    private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
 
     /// <summary>Creates a participant.</summary>
@@ -62,7 +63,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             JournalPluginId = shared;
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
         int? interval = store is DefaultSnapshotStore or "" ? null : Wiring.Settings.ParticipantSnapshotInterval;
-        _snapshots = new SnapshotWriter(this, interval, () => DeletesEvents, Checks, _log);
+        if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
+            _lease = new JournalLease(Context, this, retention);
+        _snapshots = new SnapshotWriter(this, interval, () => DeletesEvents, _lease, Checks, _log);
         if (interval is null)
             SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
@@ -108,8 +111,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Whether a replay of another actor's events loses nothing.</summary>
     private protected virtual bool AppliesFormerEvents => true;
 
-    /// <summary>Only the events of its successor keep a former instance of a movable participant from writing, so they stay.</summary>
-    private protected virtual bool DeletesEvents => Role.StableName is null && _replay.Problem is null;
+    /// <summary>The events of a movable participant keep its former instances from writing. Without a lease, nothing else does.</summary>
+    private protected virtual bool DeletesEvents => (Role.StableName is null || _lease is not null) && _replay.Problem is null;
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
@@ -377,6 +380,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <returns>False if the message is for the application.</returns>
     private bool Handle(object message)
     {
+        if (_lease?.Handle(message) == true)
+            return true;
         switch (message)
         {
             case Turn turn:
@@ -432,6 +437,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private void EndRecovery()
     {
+        _lease?.Start();
         Checks.CheckShard();
         Checks.CheckOwners(_owners);
         _snapshots.Plan.Start();
@@ -469,7 +475,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         _snapshots.IsConverting = false;
         _snapshots.Plan.Stored();
-        PersistAsync(ForJournal(stored), _ => written());
+        var then = _lease?.Guard(written) ?? written;
+        PersistAsync(ForJournal(stored), _ => then());
     }
 
     private void Tell(IOutcome outcome)
@@ -504,6 +511,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private void Leave()
     {
         _timers.CancelAll();
+        _lease?.Stop();
         Wiring.Active.Forget(Wiring.Name);
     }
 

@@ -95,7 +95,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         if (role.StableName is { } name)
         {
             Problems.Report($"{MovableParticipants.RouteOf(name)} deletes its events, which keep a former instance from voting. "
-                + "Remove the call of DeleteMessages.", degrades: false);
+                + "Remove the call of DeleteMessages, and set akka.consensus.transactions.prune-events-after.", degrades: false);
         }
     }
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.Support;
 using Akka.Persistence;
 
@@ -30,11 +31,18 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     /// <summary>The sequence number of the newest snapshot; 0 if there is none.</summary>
     public long Durable { get; private set; }
 
+    /// <summary>Null unless only old events may be deleted.</summary>
+    public JournalPruning? Pruning { get; init; }
+
     /// <summary>A snapshot was recovered.</summary>
     public void Recovered(SnapshotMetadata snapshot, ParticipantCheckpoint? kept = null)
     {
         (Durable, _entries) = (snapshot.SequenceNr, kept is null ? 0 : kept.Ended.Count + kept.Receipts.Count);
-        _sweeper.Recovered(snapshot.SequenceNr + 1, replacesAllBefore: false);
+        if (kept is not null)
+            Pruning?.Restore(kept);
+
+        // Pruning is far behind the snapshot, and one statement for all those events could time out.
+        _sweeper.Recovered((Pruning?.DeletedUpTo ?? snapshot.SequenceNr) + 1, replacesAllBefore: false);
     }
 
     /// <summary>An event was replayed.</summary>
@@ -79,9 +87,10 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     {
         var before = Durable;
         (_isUnderWay, Durable) = (false, snapshot.SequenceNr);
+        Pruning?.Saved();
         if (before == 0 || before == Durable)
             return;
-        _sweeper.SweepUpTo(before);
+        _sweeper.SweepUpTo(Math.Min(before, Pruning?.Limit ?? before));
         deleteSnapshots(new SnapshotSelectionCriteria(before - 1));
     }
 
@@ -89,7 +98,11 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     public void Failed() => _isUnderWay = false;
 
     /// <summary>Events were deleted.</summary>
-    public void Swept() => _sweeper.Swept();
+    public void Swept(long upTo)
+    {
+        Pruning?.DeletedUpTo = upTo;
+        _sweeper.Swept();
+    }
 
     /// <summary>Events could not be deleted. The next snapshot retries it.</summary>
     public void NotSwept() => _sweeper.Failed();

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Event;
 using Akka.Persistence;
 
@@ -15,6 +16,7 @@ internal sealed class SnapshotWriter
     private readonly Eventsourced _actor;
     private readonly ParticipantChecks _checks;
     private readonly ILoggingAdapter _log;
+    private readonly JournalLease? _lease;
     private readonly bool _hasStore;
     private long? _saving;
     private long? _deleting;
@@ -22,10 +24,11 @@ internal sealed class SnapshotWriter
     // The application has deleted the events up to this number.
     private long _deleted;
 
-    public SnapshotWriter(Eventsourced actor, int? interval, Func<bool> deletesEvents, ParticipantChecks checks, ILoggingAdapter log)
+    public SnapshotWriter(Eventsourced actor, int? interval, Func<bool> deletesEvents, JournalLease? lease, ParticipantChecks checks,
+        ILoggingAdapter log)
     {
-        (_actor, _checks, _log, _hasStore) = (actor, checks, log, interval is not null);
-        Plan = new ParticipantSnapshots(interval, DeleteEvents, actor.DeleteSnapshots);
+        (_actor, _lease, _checks, _log, _hasStore) = (actor, lease, checks, log, interval is not null);
+        Plan = new ParticipantSnapshots(interval, DeleteEvents, actor.DeleteSnapshots) { Pruning = lease?.Pruning };
 
         void DeleteEvents(long upTo)
         {
@@ -49,7 +52,8 @@ internal sealed class SnapshotWriter
     {
         try
         {
-            var kept = capture();
+            var captured = (ParticipantCheckpoint)capture();
+            var kept = _lease?.Pruning.AddTo(captured, _lease.Mark) ?? captured;
             whenDurable(() =>
             {
                 _saving = _actor.SnapshotSequenceNr;
@@ -85,7 +89,7 @@ internal sealed class SnapshotWriter
                 return true;
             case DeleteMessagesSuccess deleted when deleted.ToSequenceNr == _deleting:
                 _deleting = null;
-                Plan.Swept();
+                Plan.Swept(deleted.ToSequenceNr);
                 return true;
             case DeleteMessagesSuccess deleted:
                 OnApplicationDeleted(deleted.ToSequenceNr);

@@ -67,7 +67,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     /// <summary>
     /// Whether events stay in the journal after a snapshot, as projections need. By default they do if they have tags. Sharded entities
-    /// and singletons always keep them.
+    /// and singletons also keep them unless <c>akka.consensus.transactions.prune-events-after</c> is set.
     /// </summary>
     protected virtual bool KeepsEvents => EventTags.Count > 0;
 
