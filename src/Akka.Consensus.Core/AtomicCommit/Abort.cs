@@ -9,12 +9,6 @@ internal sealed record Abort(AbortCause Cause, int? Participant, string Reason)
     /// <summary>Begins the reason of every abort at a deadline, in all releases.</summary>
     public const string NoVote = "no vote in time from ";
 
-    /// <summary>The abort of a transaction that has enlisted an actor which cannot vote.</summary>
-    public static Abort OfNonParticipant(Transaction transaction, string name) =>
-        new(AbortCause.Failed, transaction.Participants.IndexOf(name),
-            $"The actor {name} is not a participant. Derive it from TransactionalActor or ParticipantActor. "
-            + "If it only forwards to a participant, enlist that one, or start it with ParticipantActor.Supervised.");
-
     /// <summary>Voters store only the reason, so a missing vote is recognized by its text.</summary>
     public static Abort Of(Transaction transaction, Outcome outcome)
     {

@@ -52,6 +52,9 @@ internal sealed record CommitSettings
     /// <summary>The maximum number of attempts that one process has in progress. A quarter may have the same participant.</summary>
     public int MaxAttempts { get; init; } = 128;
 
+    /// <summary>The rate of <see cref="NewRepeatBudget"/>, in repeats for each <see cref="RetryInterval"/>.</summary>
+    public int RepeatsPerInterval { get; init; } = 1;
+
     /// <summary>How long an attempt waits for a younger one before it wounds it. Most holders have ended by then.</summary>
     public TimeSpan WoundDelay { get; init; } = TimeSpan.FromMilliseconds(10);
 
@@ -97,8 +100,21 @@ internal sealed record CommitSettings
     /// <summary>After this long, a lookup begins again, because the responses so far may be outdated.</summary>
     public TimeSpan MaxLookupTime => 64 * RetryInterval;
 
-    /// <summary>After this long, an attempt stops counting against <see cref="MaxAttempts"/>.</summary>
+    /// <summary>After this long without progress, an attempt stops counting against <see cref="MaxAttempts"/>.</summary>
     public TimeSpan SlotLifetime => 20 * RetryInterval;
+
+    /// <summary>The longest pause between two probes of a participant for whose vote a caller waits.</summary>
+    public TimeSpan MaxProbePause => 8 * RetryInterval;
+
+    /// <summary>The pause between two probes of a participant that cannot start or write.</summary>
+    public TimeSpan FaultProbeInterval => 256 * RetryInterval;
+
+    /// <summary>The pause between repeats after a "not yet". The longer that lasts, the less a repeat can save.</summary>
+    public TimeSpan PauseAfter(TimeSpan waited, TimeSpan shortest) =>
+        TimeSpan.FromTicks(Math.Clamp(waited.Ticks / 4, shortest.Ticks, 16 * RetryInterval.Ticks));
+
+    /// <summary>What one role may spend on repeats that only guard against a lost message or an unnoticed crash.</summary>
+    public RepeatBudget NewRepeatBudget() => new(16 * RepeatsPerInterval, RetryInterval / RepeatsPerInterval);
 
     /// <summary>How long an attempt tolerates an unresponsive participant. It grows, so that a slow disk does not end every one.</summary>
     public TimeSpan MaxSilenceAfter(int timeouts) => ExponentialBackoff.After(timeouts, 8 * RetryInterval, 256 * RetryInterval);

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 
@@ -11,7 +12,11 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 {
     private readonly SortedSet<string> _unacknowledged = new(StringComparer.Ordinal);
     private readonly VoteDetail?[] _details = new VoteDetail?[transaction.Participants.Length];
-    private readonly Dictionary<string, TimeSpan> _respondedAt = [];
+
+    // For each participant that has said Preparing: since when it owes the response to a later prepare; null if it owes none.
+    private readonly Dictionary<string, TimeSpan?> _silentSince = [];
+    private PaxosCommit.AcceptorSet _reserves;
+    private bool _hasPrepared;
     private TimeSpan _sentAt;
     private TimeSpan _answerAt;
     private int _repeats;
@@ -36,6 +41,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>Null unless the transaction is an attempt.</summary>
     public DeferredForgets? Forgets { private get; set; }
 
+    /// <summary>The node's back-offs. Without them, each repeat is sent immediately.</summary>
+    public ParticipantBackoff? Backoff { private get; set; }
+
     /// <summary>Whether the coordinator has finished.</summary>
     public virtual bool IsOver => IsForgotten || (Decision is not null && _unacknowledged.Count == 0);
 
@@ -47,6 +55,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 
     /// <summary>Whether it only repeats an abort to participants that are not known to have prepared. They may not even exist.</summary>
     public bool IsPrecautionary => Decision == AtomicCommit.Decision.Abort && !_unacknowledged.Any(HasVoted);
+
+    /// <summary>Whether it only waits for the node that began the transaction, because an acceptor has asked about it.</summary>
+    public bool IsObserving { get; set; }
 
     /// <summary>When the transaction started on this node.</summary>
     public TimeSpan BegunAt { get; private set; }
@@ -105,7 +116,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     public void CheckSilence(TimeSpan now)
     {
         if (Request is not null && IsCollecting(now) && now - BegunAt >= MaxSilence
-            && Missing.Any(participant => now - _respondedAt.GetValueOrDefault(participant, BegunAt) >= MaxSilence))
+            && Missing.Any(participant => now - _silentSince.GetValueOrDefault(participant, BegunAt) >= MaxSilence))
             Deadline = now;
     }
 
@@ -132,18 +143,46 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
             return;
         if (Decision is null)
         {
-            // Frequent repeats would overload a participant with a long queue.
-            if (_respondedAt.Count == 0 || now >= Deadline || now - _sentAt >= settings.QueuedRetryInterval)
+            // Frequent repeats would overload a participant with a long queue or a stalled journal.
+            var pause = _silentSince.Count == 0 ? TimeSpan.Zero : settings.PauseAfter(now - BegunAt, settings.QueuedRetryInterval);
+            if (now >= Deadline || now - _sentAt >= pause)
                 SendNow(now, effects);
             return;
         }
 
         (_sentAt, _repeats) = (now, _repeats + 1);
-        SendDecision(_unacknowledged, effects);
+        foreach (var participant in _unacknowledged)
+            RepeatInTurn(now, participant, effects);
+    }
+
+    /// <summary>Sends a participant its prepare or the decision again.</summary>
+    /// <returns>False if it no longer needs either.</returns>
+    public bool Repeat(string participant, Effects effects)
+    {
+        if (!Awaited.Contains(participant))
+            return false;
+        if (Decision is null)
+        {
+            SendPrepare(transaction.Participants.IndexOf(participant), effects);
+            return true;
+        }
+
+        SendDecision([participant], effects);
 
         // A participant of 0.5 acknowledges no abort, but it answers an inquiry.
-        foreach (var participant in _unacknowledged.Where(_ => Decision == AtomicCommit.Decision.Abort))
+        if (Decision == AtomicCommit.Decision.Abort)
             effects.SendWhenDurable(At(participant), new NeedDecision(transaction));
+        return true;
+    }
+
+    /// <summary>
+    /// Stops repeating an abort to participants that cannot start or write, unless they are known to have voted. One that has voted after
+    /// all asks for the decision when it runs again.
+    /// </summary>
+    public void Abandon(IEnumerable<string> faulty, Effects effects)
+    {
+        if (Decision == AtomicCommit.Decision.Abort)
+            Release([.. faulty.Where(participant => _unacknowledged.Contains(participant) && !HasVoted(participant))], effects);
     }
 
     /// <summary>Handles a message about the transaction.</summary>
@@ -152,7 +191,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         if (Decision is not { } decision)
         {
             if (message is Preparing)
-                _respondedAt[from.Name] = now;
+                _silentSince[from.Name] = null;
             if (message is Voted { Detail: { } detail })
                 AddDetail(detail);
             if (message is Voted { Vote: Vote.No })
@@ -241,15 +280,21 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     }
 
     /// <summary>Asks those participants to prepare that have not voted, once the beginning of the transaction is durable.</summary>
-    protected void SendPrepare(IReadOnlyCollection<string> awaited, Effects effects, PaxosCommit.AcceptorSet reserves = default)
+    protected void SendPrepare(TimeSpan now, IReadOnlyCollection<string> awaited, Effects effects,
+        PaxosCommit.AcceptorSet reserves = default)
     {
+        (var isRepeat, _hasPrepared, _reserves) = (_hasPrepared, true, reserves);
         for (var i = 0; i < Operations.Count; i++)
         {
             var participant = transaction.Participants[i];
             if (!awaited.Contains(participant))
                 continue;
-            effects.SendWhenDurable(At(participant),
-                new Prepare(transaction, Operations[i], Request) { Reserves = reserves, Forgotten = Forgets?.Take(participant) ?? [] });
+            if (_silentSince.TryGetValue(participant, out var since))
+                _silentSince[participant] = since ?? now;
+            if (isRepeat)
+                RepeatInTurn(now, participant, effects);
+            else
+                SendPrepare(i, effects);
         }
     }
 
@@ -257,4 +302,19 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     protected string NoVoteFrom(IEnumerable<string> participants) => _isHurried
         ? "a voter stopped or was replaced before all participants had voted"
         : Abort.NoVote + string.Join(", ", participants);
+
+    private void SendPrepare(int index, Effects effects)
+    {
+        var participant = transaction.Participants[index];
+        effects.SendWhenDurable(At(participant),
+            new Prepare(transaction, Operations[index], Request) { Reserves = _reserves, Forgotten = Forgets?.Take(participant) ?? [] });
+    }
+
+    private void RepeatInTurn(TimeSpan now, string participant, Effects effects)
+    {
+        if (Backoff is null)
+            Repeat(participant, effects);
+        else
+            Backoff.Repeat(now, this, participant, effects);
+    }
 }

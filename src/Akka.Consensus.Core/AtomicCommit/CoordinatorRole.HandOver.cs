@@ -96,6 +96,17 @@ internal partial class CoordinatorRole
         effects.SendWhenDurable(RoleAddress.Client(request.Client), reply);
     }
 
+    private void OnFaults(TimeSpan now, IReadOnlyList<string> participants, Effects effects)
+    {
+        foreach (var participant in participants)
+            ParticipantBackoff.Failed(now, participant);
+        foreach (var coordinator in _active.Values.ToList())
+        {
+            coordinator.Abandon(participants, effects);
+            CompleteIfDecided(now, coordinator, effects);
+        }
+    }
+
     /// <summary>
     /// A participant that is away misses any number of aborts. Those beyond the limit are dropped, first for the participant that has the
     /// most. It has hardly prepared the newest ones, and any other starts it, after which it inquires by itself.

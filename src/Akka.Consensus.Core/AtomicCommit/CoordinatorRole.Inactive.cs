@@ -84,6 +84,7 @@ internal partial class CoordinatorRole
         // Unlike a participant, an acceptor has not found the coordinator silent. It may still be waiting for votes.
         var asksFirst = from.Role == Role.CommitAcceptor && message.Transaction.Coordinator != self;
         var coordinator = Add(message.Transaction);
+        coordinator.IsObserving = asksFirst;
         coordinator.Begin(now, [], asksFirst ? settings.ResponseTimeout : TimeSpan.Zero, effects);
         coordinator.Receive(now, from, message, effects);
         CompleteIfDecided(now, coordinator, effects);

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
@@ -37,6 +38,9 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
 
     /// <summary>The number of client requests that wait for a decision.</summary>
     public int Waiting => _waiters.Count;
+
+    /// <summary>Paces the repeats to each participant.</summary>
+    public ParticipantBackoff ParticipantBackoff { get; init; } = new(settings);
 
     /// <summary>The stored state.</summary>
     public CoordinatorState State => state;
@@ -81,6 +85,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             if ((coordinator is Resolver || cannotFinish) && now - coordinator.BegunAt >= settings.Patience)
                 Remove(coordinator.Transaction.Id); // a silent participant may never return; a client that still waits asks again
         }
+
+        ParticipantBackoff.Tick(now, effects);
     }
 
     /// <inheritdoc/>
@@ -90,6 +96,10 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             (_isAdmitted, _membership) = (standing.IsAdmitted, standing.Membership.IsKnown ? standing.Membership : _membership);
         else if (_isAdmitted)
             Take(now, from, message, effects);
+        if (from.Role == Role.Participant)
+            ParticipantBackoff.Responded(from.Name, effects);
+        foreach (var vote in (message as PaxosCommit.Collected)?.Votes ?? [])
+            ParticipantBackoff.Responded(vote.Instance.Part, effects);
     }
 
     /// <summary>
@@ -176,12 +186,24 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             case NeedDecision { Transaction: { IsSound: true } invented }:
                 effects.Send(from, new NeverBegun(invented));
                 break;
+            case FaultsFound faults:
+                OnFaults(now, faults.Participants, effects);
+                break;
+            case Waiting waiting when IsOnlyObserved(waiting.Id, from):
+                Remove(waiting.Id); // the acceptor asks again
+                break;
             case not ITransactionMessage when AddresseeOf(message) is { } coordinator:
                 coordinator.Receive(now, from, message, effects);
                 CompleteIfDecided(now, coordinator, effects);
                 break;
         }
     }
+
+    /// <summary>Whether the transaction's own coordinator is alive, and nobody here needs more than to know that.</summary>
+    private bool IsOnlyObserved(TransactionId id, RoleAddress from) =>
+        _active.GetValueOrDefault(id) is { IsObserving: true, Decision: null } observer
+        && from == new RoleAddress(Role.Coordinator, observer.Transaction.Coordinator.Value)
+        && !_waiters.HasAny(id) && !HandOver.IsRequired(id);
 
     /// <summary>The receiver of a message that names only an id, or the instances of a transaction.</summary>
     private Coordinator? AddresseeOf(IMessage message)
@@ -265,6 +287,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     {
         var transaction = request.Transaction;
         var resolver = transaction.Protocol == CommitProtocol.PaxosCommit ? NewCoordinator(transaction) : NewResolver(transaction);
+        resolver.Backoff = ParticipantBackoff;
         _active.Add(transaction.Id, resolver);
         Await(now, request, resolver, effects);
         resolver.Begin(now, [], transaction.Coordinator == self ? TimeSpan.Zero : settings.ResponseTimeout, effects);
@@ -324,6 +347,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     private Coordinator Add(Transaction transaction)
     {
         var coordinator = NewCoordinator(transaction);
+        coordinator.Backoff = ParticipantBackoff;
         _active[transaction.Id] = coordinator;
         return coordinator;
     }
@@ -331,14 +355,17 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     private bool Remove(TransactionId id)
     {
         HandOver.Remove(id);
-        return _active.Remove(id);
+        if (!_active.Remove(id, out var removed))
+            return false;
+        ParticipantBackoff.Remove(removed.Transaction);
+        return true;
     }
 
     private void Await(TimeSpan now, TransactionRequest request, Coordinator coordinator, Effects effects)
     {
         var client = RoleAddress.Client(request.Client);
-        if (request is Ask ask && coordinator.Decision == Decision.Abort)
-            coordinator.Release(ask.NonParticipants, effects);
+        if (request is Ask ask)
+            coordinator.Abandon(ask.NonParticipants, effects);
         if (request is Ask && coordinator.Decision is not null)
             effects.SendWhenDurable(client, coordinator.OutcomeFor(request.Number));
         else if (_waiters.Add(now, coordinator.Transaction.Id, client, request.Number)

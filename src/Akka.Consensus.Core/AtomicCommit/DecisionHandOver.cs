@@ -44,6 +44,8 @@ internal class DecisionHandOver(NodeId self, CommitSettings settings, Coordinato
             entry.Holders.Add(holder);
     }
 
+    public bool IsRequired(TransactionId id) => _entries.ContainsKey(id);
+
     public void Remove(TransactionId id) => _entries.Remove(id);
 
     /// <summary>Whether the present voters have the decision. Tell others only when this node's own copy is durable.</summary>

@@ -80,7 +80,7 @@ internal sealed record Run(ClientId Client, long Number, Transaction Transaction
 /// <summary>Asks for the outcome of a transaction.</summary>
 internal sealed record Ask(ClientId Client, long Number, Transaction Transaction) : TransactionRequest(Client, Number, Transaction)
 {
-    /// <summary>The enlisted actors that cannot vote, and so will never acknowledge an abort.</summary>
+    /// <summary>The enlisted actors that have a fault, and so will not acknowledge an abort.</summary>
     public IReadOnlyList<string> NonParticipants { get; init; } = [];
 
     /// <inheritdoc/>

@@ -29,6 +29,8 @@ internal sealed class OutcomeWaiters(CommitSettings settings)
         return before > 0;
     }
 
+    public bool HasAny(TransactionId id) => _byTransaction.ContainsKey(id);
+
     /// <summary>Removes and returns the clients that wait for a transaction's decision.</summary>
     public IReadOnlyList<(RoleAddress Client, long Number)> Take(TransactionId id)
     {

@@ -107,6 +107,9 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Whether a participant with nothing to commit may leave before the decision.</summary>
     public virtual bool MayVoteReadOnly => true;
 
+    /// <summary>Whether it presumes a crash after a silence. Then it must inquire at a fixed rate.</summary>
+    protected virtual bool SuspectsBySilence => false;
+
     /// <summary>The transaction's coordinator.</summary>
     protected RoleAddress Coordinator => new(Role.Coordinator, transaction.Coordinator.Value);
 
@@ -155,10 +158,23 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     }
 
     /// <summary>Handles the passage of time: resends.</summary>
-    public void Tick(TimeSpan now, Effects effects)
+    /// <param name="now">The time.</param>
+    /// <param name="budget">Limits the routine messages of all the participant's transactions together.</param>
+    /// <param name="effects">Receives the effects.</param>
+    public void Tick(TimeSpan now, RepeatBudget budget, Effects effects)
     {
-        if (now - AskedAt < (IsPatient ? (IsInDoubt ? settings.DecisionWait : settings.ForgetWait) : settings.BackoffAfter(_repeats)))
+        var pause = IsPatient ? (IsInDoubt ? settings.DecisionWait : settings.ForgetWait) : settings.BackoffAfter(_repeats);
+        var isRoutineInquiry = IsInDoubt && _unanswered == 0 && !HasRecovered && !SuspectsBySilence;
+        if (now - AskedAt < (isRoutineInquiry ? settings.PauseAfter(now - Since, pause) : pause))
             return;
+
+        // The coordinator repeats a decision, and sends a Forget when it is due. These messages only guard against its crash.
+        if ((isRoutineInquiry || (State == BranchState.Done && _repeats > 0)) && !budget.TryTake(now))
+            return;
+
+        // The coordinator owed no message during a longer pause.
+        if (isRoutineInquiry && HeardAt < now - pause)
+            HeardAt = now - pause;
         AskedAt = now;
         if (IsInDoubt)
         {

@@ -22,6 +22,7 @@ internal class ParticipantRole : IRole
 
     // Null beside an external resource, which knows transactions only by their ids. Its participant must recognize those for longer.
     private readonly Expiry? _expiry;
+    private RepeatBudget? _repeats;
     private long _latestTimestamp;
 
     /// <summary>Creates a participant with an empty state.</summary>
@@ -143,9 +144,10 @@ internal class ParticipantRole : IRole
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
-        foreach (var branch in Branches.ToList())
+        // Those that have waited longest get the budget.
+        foreach (var branch in Branches.OrderBy(b => b.AskedAt).ToList())
         {
-            branch.Tick(now, effects);
+            branch.Tick(now, _repeats ??= _settings.NewRepeatBudget(), effects);
             CompleteIfDone(now, branch, effects);
         }
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Client;
 
@@ -23,13 +24,23 @@ internal class RequestClient(ClientSettings settings)
     // One message may be lost. A target that leaves two unanswered counts as silent.
     private const int MaxUnanswered = 2;
 
-    private const int MaxLookupsPerInterval = 128;
+    // Thousands of calls may wait for a participant. Their repeats together must not overload the cluster.
+    private const int PatientRepeatsPerInterval = 16;
+
+    // The longest pause of a patient request that is not held back by the others, in retry intervals.
+    private const int MaxPause = 8;
+
+    // A coordinator forgets a waiting request after 30 s.
+    private static readonly TimeSpan MaxDeferral = TimeSpan.FromSeconds(20);
 
     private readonly SortedDictionary<long, Pending> _pending = [];
+    private readonly RepeatBudget _budget = new(2 * PatientRepeatsPerInterval, settings.RetryInterval / PatientRepeatsPerInterval);
 
-    private sealed class Pending(IReadOnlyList<RequestTarget> questions, TimeSpan deadline)
+    private sealed class Pending(IReadOnlyList<RequestTarget> questions, TimeSpan askedAt, TimeSpan deadline)
     {
         private int _turn;
+
+        public TimeSpan AskedAt => askedAt;
 
         public TimeSpan Deadline => deadline;
 
@@ -40,6 +51,9 @@ internal class RequestClient(ClientSettings settings)
         public int Unanswered { get; set; }
 
         public bool WasOverloaded { get; set; }
+
+        /// <summary>Whether a participant is the likely cause of the delay, so that a repeat will hardly help.</summary>
+        public bool IsPatient => (Unanswered == 0 && !WasOverloaded) || Current.Request is AtomicCommit.Requests.GetReceipt;
 
         public void AskNext() => (_turn, Unanswered) = ((_turn + 1) % questions.Count, 0);
     }
@@ -57,7 +71,7 @@ internal class RequestClient(ClientSettings settings)
     /// <param name="effects">Receives the effects.</param>
     public void Ask(TimeSpan now, IReadOnlyList<RequestTarget> questions, TimeSpan timeout, Effects effects)
     {
-        var pending = new Pending(questions, Support.Deadline.After(now, timeout));
+        var pending = new Pending(questions, now, Deadline.After(now, timeout));
         _pending.Add(questions[0].Request.Number, pending);
         Send(now, pending, effects);
     }
@@ -80,8 +94,10 @@ internal class RequestClient(ClientSettings settings)
         {
             (heard.Unanswered, heard.WasOverloaded) = (0, false);
         }
-        else if (message is IReply reply && _pending.Remove(reply.Number))
+        else if (message is IReply reply && _pending.Remove(reply.Number, out var answered))
         {
+            if (answered.SentAt > answered.AskedAt)
+                _budget.Reward();
             effects.Tell(new Replied(reply));
         }
     }
@@ -89,6 +105,7 @@ internal class RequestClient(ClientSettings settings)
     /// <summary>Handles the passage of time: deadlines and resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
+        List<Pending> patient = [];
         foreach (var (number, pending) in _pending.ToList())
         {
             if (now >= pending.Deadline)
@@ -96,22 +113,34 @@ internal class RequestClient(ClientSettings settings)
                 _pending.Remove(number);
                 effects.Tell(new NotReplied(number, pending.WasOverloaded));
             }
-            else if (now - pending.SentAt >= RetryIntervalOf(pending))
+            else if (now - pending.SentAt >= PauseOf(now, pending))
             {
-                if (IsSilent(pending.Unanswered))
-                    pending.AskNext();
-                Send(now, pending, effects);
+                if (pending.IsPatient && now - pending.SentAt < MaxDeferral)
+                    patient.Add(pending);
+                else
+                    Repeat(now, pending, effects);
             }
         }
+
+        foreach (var pending in patient.OrderBy(p => p.SentAt).TakeWhile(_ => MayRepeat(now)))
+            Repeat(now, pending, effects);
     }
+
+    /// <summary>Whether one more patient request may be repeated now.</summary>
+    protected virtual bool MayRepeat(TimeSpan now) => _budget.TryTake(now);
 
     /// <summary>Whether to switch to the next target after this number of unanswered requests.</summary>
     protected virtual bool IsSilent(int unanswered) => unanswered >= MaxUnanswered;
 
-    // Thousands of calls may wait for a participant that is down. Their repeats together must not overload the cluster.
-    private TimeSpan RetryIntervalOf(Pending pending) => pending.Current.Request is AtomicCommit.Requests.GetReceipt
-        ? Math.Max(1, _pending.Count / MaxLookupsPerInterval) * settings.RetryInterval
-        : settings.RetryInterval;
+    private TimeSpan PauseOf(TimeSpan now, Pending pending) => settings.RetryInterval
+        * (pending.IsPatient ? Math.Clamp((now - pending.AskedAt) / settings.RetryInterval / 4, 1, MaxPause) : 1);
+
+    private void Repeat(TimeSpan now, Pending pending, Effects effects)
+    {
+        if (IsSilent(pending.Unanswered))
+            pending.AskNext();
+        Send(now, pending, effects);
+    }
 
     private static void Send(TimeSpan now, Pending pending, Effects effects)
     {

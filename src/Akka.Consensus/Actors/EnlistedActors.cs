@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Internals;
+using Akka.Consensus.Serialization;
 using Akka.Pattern;
 using Akka.Persistence;
 
@@ -12,9 +14,26 @@ internal interface IParticipant;
 /// <summary>Finds the local actors that a transaction has enlisted.</summary>
 internal static class EnlistedActors
 {
-    /// <summary>Whether an actor with this name runs in this process, and cannot vote.</summary>
-    public static bool CannotVote(ExtendedActorSystem system, string name) =>
-        Find(system, name).Any(actor => !MayVote(actor, MovableParticipants.IsName(name)));
+    /// <summary>Why the actor with this name cannot vote; null if it can, or if this process does not know.</summary>
+    public static ParticipantFault? FindFault(ExtendedActorSystem system, string name)
+    {
+        var actors = Find(system, name).ToList();
+        if (actors.Exists(actor => !MayVote(actor, MovableParticipants.IsName(name))))
+            return new ParticipantFault(name, Cause: null);
+        var cause = ParticipantFailures.Of(system).FindLasting(name) ?? (actors.Count == 0 ? TryFactory(system, name) : null);
+        return cause is null ? null : new ParticipantFault(name, cause);
+    }
+
+    /// <summary>Akka does not say for which entity a shard has failed. Only the process with that shard calls the application.</summary>
+    private static string? TryFactory(ExtendedActorSystem system, string name)
+    {
+        if (MovableParticipants.EntityIdIn(name) is not { Length: > 0 } id
+            || AkkaSharding.FindRegion(system, Uri.UnescapeDataString(MovableParticipants.RouteOf(name).Split(':', 2)[1])) is not { } region
+            || AkkaSharding.ShardFor(region, id, AkkaSharding.Wrap(id, Unreadable.Packet)) is not { } shard
+            || region.Child(Uri.EscapeDataString(shard)).IsNobody())
+            return null;
+        return AkkaSharding.TryFactory(region, id) is { } thrown ? ParticipantFailures.Describe("cannot be created", thrown) : null;
+    }
 
     private static IEnumerable<IActorRef> Find(ExtendedActorSystem system, string name)
     {

@@ -74,7 +74,8 @@ internal sealed class Group : UntypedActor
     private RoleIncarnation NewCoordinator(ActiveTransactions active)
     {
         var coordinator = _cores.NewCoordinator();
-        return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, _consensus.Settings.NodeId, active));
+        return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, _consensus.Settings.NodeId, active,
+            new FaultFinder(_consensus), () => _router.Local(Role.Coordinator)));
     }
 
     protected override void OnReceive(object message)

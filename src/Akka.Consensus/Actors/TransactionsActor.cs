@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
@@ -47,6 +48,9 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     {
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, new[] { ReportedProblems.Interval, _settings.TransactionStuckAfter }.Min());
         TransactionInstruments.Started(_active, _settings.Group, _settings.NodeId.Value);
+
+        // No code of a participant runs after its constructor has thrown. Only its supervisor's log entry has the cause.
+        _system.EventStream.Subscribe(Self, typeof(Event.Error));
     }
 
     protected override void PostStop() => TransactionInstruments.Stopped(_active);
@@ -55,6 +59,8 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     {
         if (message is Tick)
             OnTick();
+        else if (message is Event.Error { Cause: ActorInitializationException { Actor: { } actor } failure })
+            ParticipantFailures.Of(_system).AddFailedCreation(actor, failure);
         else if (message is Packet { RelayTo: not null } relayed)
             _peers.Participants.Relay(relayed, Sender);
         else if (message is Packet { Message: ListTransactions asked } packet)
@@ -93,8 +99,8 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         var self = _system.Provider.DefaultAddress;
         if (asked.Suspects.Count > 0)
         {
-            var found = asked.Suspects.Where(name => EnlistedActors.CannotVote(_system, name));
-            Sender.Tell(new Packet(packet.From, new TransactionList($"{self}", []) { NonParticipants = [.. found] }));
+            var found = asked.Suspects.Select(name => EnlistedActors.FindFault(_system, name)).OfType<ParticipantFault>();
+            Sender.Tell(new Packet(packet.From, new TransactionList($"{self}", []) { Faults = [.. found] }));
             return;
         }
 

@@ -11,8 +11,8 @@ namespace Akka.Consensus.Internals;
 internal sealed record ShardingSettings(string? Role, bool HasLease, string? Journal, bool RemembersEntities);
 
 /// <summary>
-/// The public API of Akka.Cluster.Sharding, which this package does not reference. Only a region's settings and message extractor have no
-/// such API. They are found by their types among the arguments of its Props.
+/// The public API of Akka.Cluster.Sharding, which this package does not reference. Only a region's settings, message extractor and factory
+/// have no such API. They are found by their types among the arguments of its Props.
 /// </summary>
 internal static class AkkaSharding
 {
@@ -95,6 +95,20 @@ internal static class AkkaSharding
     /// <summary>The shard that a region's extractor chooses; null if it cannot handle the message.</summary>
     public static string? ShardFor(IActorRef region, string entityId, object message) =>
         Call(GetShardId, region.Argument(ExtractorType!), entityId, message) is string { Length: > 0 } shard ? shard : null;
+
+    /// <summary>What a region's factory throws for an id; null if nothing. In a shard, that restarts all its entities.</summary>
+    public static Exception? TryFactory(IActorRef region, string entityId)
+    {
+        try
+        {
+            region.Argument<Func<string, Props>>()?.Invoke(entityId);
+            return null;
+        }
+        catch (Exception thrown)
+        {
+            return thrown;
+        }
+    }
 
     // ClusterSharding.Get would start the extension in an application that does not use it.
     private static object? ExtensionOf(ActorSystem system) =>

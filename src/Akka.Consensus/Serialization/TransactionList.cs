@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 
 namespace Akka.Consensus.Serialization;
 
@@ -9,7 +10,7 @@ internal sealed record ListTransactions : IMessage
     /// <summary>Whether the query was forwarded. Then the receiver answers only for itself.</summary>
     public bool IsForwarded { get; init; }
 
-    /// <summary>Enlisted actors that have not voted. With these, the query asks only which of them are no participants.</summary>
+    /// <summary>Enlisted actors that have not voted. With these, the query asks only which of them have a fault.</summary>
     public IReadOnlyList<string> Suspects { get; init; } = [];
 }
 
@@ -18,8 +19,8 @@ internal sealed record ListTransactions : IMessage
 /// <param name="Items">The transactions.</param>
 internal sealed record TransactionList(string Process, IReadOnlyList<TransactionStatus> Items) : IMessage
 {
-    /// <summary>Those of <see cref="ListTransactions.Suspects"/> that run in the process, and cannot vote.</summary>
-    public IReadOnlyList<string> NonParticipants { get; init; } = [];
+    /// <summary>Those of <see cref="ListTransactions.Suspects"/> that belong to the process, and cannot vote.</summary>
+    public IReadOnlyList<ParticipantFault> Faults { get; init; } = [];
 
     /// <summary>The problems of the process, which it sends to the nodes without a query.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
@@ -164,7 +165,11 @@ internal static class TransactionMapping
             new TransactionList(from.Listed.Process, [.. from.Listed.Items.Select(t => new TransactionStatus(new TransactionId(t.Id),
             (CommitProtocol)t.Protocol, t.Place, t.State, TimeSpan.FromTicks(t.AgeTicks), t.Awaited))])
             {
-                NonParticipants = [.. from.Listed.NonParticipants],
+                Faults =
+                [
+                    .. from.Listed.NonParticipants.Select(name => new ParticipantFault(name, Cause: null)),
+                    .. from.Listed.Faults.Select(fault => new ParticipantFault(fault.Name, fault.Cause)),
+                ],
                 Problems = [.. from.Listed.Problems],
             },
         _ => throw CommandMapping.Unknown("message about a transaction"),
@@ -318,7 +323,11 @@ internal static class TransactionMapping
         var proto = new Proto.TransactionList
         {
             Process = list.Process,
-            NonParticipants = { list.NonParticipants },
+            NonParticipants = { list.Faults.Where(f => f.Cause is null).Select(f => f.Name) },
+            Faults =
+            {
+                list.Faults.Where(f => f.Cause is not null).Select(f => new Proto.ParticipantFault { Name = f.Name, Cause = f.Cause }),
+            },
             Problems = { list.Problems },
         };
         proto.Items.AddRange(list.Items.Select(t => new Proto.TransactionStatus

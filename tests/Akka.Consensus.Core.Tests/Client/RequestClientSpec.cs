@@ -107,7 +107,7 @@ public sealed class RequestClientSpec
 
         for (var i = 1; i <= 10; i++)
         {
-            Assert.Equal(questions[0].To, Assert.Single(Tick(400 * i)).To);
+            Assert.Equal(questions[0].To, Assert.Single(Tick(3200 * i)).To);
             _client.Receive(Voter("n1"), isAtIt ? new UnderWay(1) : new Overloaded(Taken: 0), _effects);
         }
     }

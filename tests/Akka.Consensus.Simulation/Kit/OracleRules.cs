@@ -77,6 +77,7 @@ internal static class OracleRules
         ["once"] = "each operation is carried out once",
         ["money"] = "no money is created or lost",
         ["isolation"] = "what a participant has read does not change before the decision",
+        ["silence"] = "while a participant is unresponsive, the messages do not grow with the waiting transactions, and no attempt begins",
         ["read-only"] = "a participant that only reads has nothing to carry out",
         ["T1"] = "the history is strictly serializable, and each commit is atomic, also after its id has expired",
         ["T2"] = "within the retention, a participant commits or refuses an id once",

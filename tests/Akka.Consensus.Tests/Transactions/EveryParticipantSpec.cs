@@ -106,7 +106,7 @@ public sealed class EveryParticipantSpec(Postgres.PostgresServer server) : IAsyn
         await ForEachAsync(async kind =>
         {
             var repeat = await CallBrieflyAsync(kind, "first");
-            Assert.True(repeat is Committed or InDoubt or null, $"{kind}: a committed request is reported as {repeat}");
+            Assert.False(Denies(repeat) || repeat is Forgotten, $"{kind}: a committed request is reported as {repeat}");
         });
 
         // The new incarnation downs the former one, so the entity and the singleton move.
@@ -125,9 +125,12 @@ public sealed class EveryParticipantSpec(Postgres.PostgresServer server) : IAsyn
 
         var outcome = await AtomicCommit.Get(_survivor.System).ResolveAsync(cancelled, Patience);
 
-        Assert.False(repeat is Aborted && outcome is Committed, $"{kind}: the cancelled call has committed after {repeat}");
+        Assert.False(Denies(repeat) && outcome is Committed, $"{kind}: the cancelled call has committed after {repeat}");
         await CommitAsync(_survivor, kind, "cancelled");
     }
+
+    /// <summary>An overload speaks only of its own call.</summary>
+    private static bool Denies(TransactionOutcome? outcome) => outcome is Aborted { Kind: not AbortKind.Overloaded };
 
     /// <summary>Cancels a call when only the partner's vote is missing.</summary>
     private async Task<InDoubt> LeaveInDoubtAsync(TestNode caller, Kind kind, string id)

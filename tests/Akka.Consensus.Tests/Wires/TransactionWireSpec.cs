@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
@@ -174,6 +175,7 @@ public sealed class TransactionWireSpec : IDisposable
         _wire.AssertComesBack(new ListTransactions { IsForwarded = true });
         _wire.AssertComesBack(new TransactionList("akka://a",
             [new TransactionStatus(Id, CommitProtocol.ThreePhase, "here", "in doubt", TimeSpan.FromSeconds(1), "c")]));
+        _wire.AssertComesBack(new TransactionList("akka://a", []) { Faults = [new("a", Cause: null), new("b", "cannot recover.")] });
     }
 
     [Fact(DisplayName = "A HoldLocks operation should round-trip unchanged")]
@@ -183,7 +185,8 @@ public sealed class TransactionWireSpec : IDisposable
     [Fact(DisplayName = "Every message that leaves its node, and every event, should have a sample here")]
     public void Every_message_and_event_should_have_a_sample()
     {
-        IMessage[] reminders = [new WoundsDue(), new ForgettingDue(), new QueriesDue(), new Core.AtomicCommit.Entities.ExpiryDue()];
+        IMessage[] reminders =
+            [new WoundsDue(), new ForgettingDue(), new QueriesDue(), new Core.AtomicCommit.Entities.ExpiryDue(), new FaultsFound([])];
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent.Concat(reminders).ToArray()));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Stored));
     }

@@ -68,6 +68,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         if (Decision is not null)
             return;
         _tookOverAt ??= now;
+        IsObserving = false;
         _attempt = new Attempt(nextBallot(_seen, effects), _quorum);
         foreach (var participant in Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p))))
             _attempt.Add(InstanceOf(participant), ValueWithoutVote(participant));
@@ -157,7 +158,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         if (_attempt is null)
         {
             if (IsRegistered && Operations.Count > 0)
-                SendPrepare(Missing, effects, _reserves);
+                SendPrepare(now, Missing, effects, _reserves);
             else if (IsCollecting(now))
                 SendToAcceptors(Registration, effects);
             else if (Deadline > now)

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 
@@ -12,13 +13,17 @@ internal sealed class Leftovers(NodeId self, CommitSettings settings, VoteState 
     private const int MaxStarts = 16;
 
     private readonly Queue<(string Name, TimeSpan Due)> _due = new();
+
+    // Those that were asked about before. Mostly they wait for a participant, and their coordinators need no reminder.
+    private readonly Queue<(string Name, TimeSpan Due)> _dueAgain = new();
+    private readonly RepeatBudget _repeats = settings.NewRepeatBudget();
     private readonly HashSet<string> _queued = [];
     private readonly SortedSet<string> _toHandOver = new(StringComparer.Ordinal);
     private TimeSpan _handOverAt;
     private TimeSpan _handOverEnd;
 
     /// <summary>Whether there are no transactions.</summary>
-    public bool IsEmpty => _due.Count == 0;
+    public bool IsEmpty => _queued.Count == 0;
 
     /// <summary>Whether all that <see cref="HandOver"/> has found have ended, are with the present voters, or cannot be decided.</summary>
     public bool IsHandedOver => _toHandOver.All(name => votes.Find(name) is null);
@@ -51,17 +56,25 @@ internal sealed class Leftovers(NodeId self, CommitSettings settings, VoteState 
                 Ask(self, new NeedDecision(votes.Find(name)!) { IsUrgent = true }, effects);
         }
 
-        for (var starts = 0; starts < MaxStarts && _due.TryPeek(out var next) && next.Due <= now;)
+        AskAboutDue(now, _due, budget: null, effects);
+        AskAboutDue(now, _dueAgain, _repeats, effects);
+    }
+
+    private void AskAboutDue(TimeSpan now, Queue<(string Name, TimeSpan Due)> queue, RepeatBudget? budget, Effects effects)
+    {
+        for (var starts = 0; starts < MaxStarts && queue.TryPeek(out var next) && next.Due <= now;)
         {
-            var name = _due.Dequeue().Name;
+            var name = next.Name;
             if (votes.Find(name) is not { } transaction)
             {
-                _queued.Remove(name);
+                _queued.Remove(queue.Dequeue().Name);
                 continue;
             }
 
+            if (budget?.TryTake(now) == false)
+                return;
             starts++;
-            _due.Enqueue((name, now + settings.MaxVoteAge));
+            _dueAgain.Enqueue((queue.Dequeue().Name, now + settings.MaxVoteAge));
             if (votes.Ended(name) is { } ended)
             {
                 votes.End(transaction, ended, effects);

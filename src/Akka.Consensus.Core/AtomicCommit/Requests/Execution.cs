@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit.Requests;
@@ -12,10 +14,14 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     public const string OnlyThisCall = "This call had no effect, but an earlier call with the same id may have committed, or still can.";
 
     private readonly SortedDictionary<int, Operation?> _results = [];
+
+    // The participants that are known to be unresponsive or broken, when the call gives up.
+    private ImmutableHashSet<int> _skipped = [];
     private RequestTag _request = request with { Barriers = [0] };
     private Abort? _abort;
     private string? _lastConflict;
     private bool _mayRetry;
+    private bool _hasAttempted;
     private bool _isCommitted;
     private bool _isForgotten;
     private bool _canNobodyVote;
@@ -48,13 +54,16 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     /// <summary>The time that is left, for <see cref="Run.Timeout"/>.</summary>
     public TimeSpan Remaining(TimeSpan now) => deadline == TimeSpan.MaxValue ? deadline : now < deadline ? deadline - now : TimeSpan.Zero;
 
+    /// <summary>What the call presents for admission.</summary>
+    public Ticket NewTicket(ImmutableArray<string> participants) => new(participants, _request.Timestamp, deadline);
+
     /// <summary>How long to wait for the answer to an attempt that begins now.</summary>
     public TimeSpan AnswerTimeout(TimeSpan now) => Deadline.After(Remaining(now), 2 * settings.MaxAnswerDelay);
 
     /// <summary>Handles the answer to an attempt; null if none arrived in time.</summary>
     public Step OnOutcome(TimeSpan now, Transaction attempt, IReply? reply)
     {
-        _abort = null;
+        (_abort, _hasAttempted) = (null, true);
         switch (reply)
         {
             case Outcome { Decision: Decision.Commit } commit:
@@ -78,10 +87,24 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     }
 
     /// <summary>Handles the enlisted actors that cannot vote. They end the retries, but say nothing about earlier calls.</summary>
-    public Step OnDiagnosis(TimeSpan now, Transaction attempt, IReadOnlyList<string> nonParticipants)
+    public Step OnDiagnosis(TimeSpan now, ImmutableArray<string> participants, IReadOnlyList<ParticipantFault> faults)
     {
-        _canNobodyVote = nonParticipants.Count == attempt.Participants.Length;
-        return OnAbort(now, nonParticipants is [var first, ..] ? Abort.OfNonParticipant(attempt, first) : _abort!);
+        // A participant that is broken now may have voted before.
+        _canNobodyVote = faults.Count(fault => fault.Cause is null) == participants.Length;
+        _skipped = [.. faults.Select(fault => participants.IndexOf(fault.Name))];
+        return OnAbort(now, faults is [var first, ..] ? first.ToAbort(participants) : _abort!);
+    }
+
+    /// <summary>An attempt was not admitted. An overload claims nothing about earlier calls, so it costs no message and no write.</summary>
+    public Step OnRefusal(TimeSpan now, Verdict verdict)
+    {
+        if (verdict.Fault is { } fault)
+            return OnDiagnosis(now, verdict.Ticket.Participants, [fault]);
+        _abort = verdict.Refusal!;
+        if (_abort.Cause == AbortCause.Overloaded)
+            return GiveUp(silent: null);
+        _skipped = [_abort.Participant!.Value];
+        return OnAbort(now, _abort);
     }
 
     /// <summary>An attempt was aborted, or could not begin.</summary>
@@ -90,12 +113,10 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         _abort = abort;
         if (!WillRetry(now))
             return MayShareId ? Lookup(now) : GiveUp(silent: null);
-        if (abort.Cause != AbortCause.Timeout)
-            return Retry(now);
 
-        // A lookup waits for the silent participant without holding keys at the others.
-        _timeouts++;
-        return Lookup(now);
+        // Admission holds the retry until the silent participant responds.
+        _timeouts += abort.Cause == AbortCause.Timeout ? 1 : 0;
+        return Retry(now);
     }
 
     /// <summary>Handles the participants' reports, in their order; null for one that has not responded.</summary>
@@ -107,13 +128,15 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     /// a refusal of this request                   Aborted
     /// the attempt was refused, or overloaded      Aborted
     /// the lookup has asked for barriers           Aborted if one participant confirms; otherwise again, or InDoubt
-    /// a participant is silent, with time left     another lookup
+    /// a participant is silent, with time left     another lookup, when it responds
     /// the attempt's outcome is forgotten          Forgotten
-    /// there was no attempt                        NotFound; InDoubt if a participant is silent
+    /// the call only asks                          NotFound; InDoubt if a participant is silent
     /// the attempt has met a receipt               Forgotten; InDoubt if a participant is silent
     /// time is left                                another attempt
     /// no other call can have the id               Aborted
-    /// otherwise                                   a lookup that asks for barriers; InDoubt if all are silent
+    /// a participant has responded                 a lookup that asks for barriers
+    /// there was no attempt, or its cause is known Aborted as an overload, which speaks only of this call
+    /// otherwise                                   InDoubt
     /// </code>
     /// </remarks>
     public Step OnReceipts(TimeSpan now, IReadOnlyList<ReceiptReport?> reports)
@@ -122,13 +145,15 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         var receipts = reports.Select((report, index) => (Index: index, Item: report?.Receipt!)).Where(r => r.Item is not null).ToList();
         foreach (var (index, receipt) in receipts.Where(r => r.Item.Refusal is null && IsOwn(r.Item)))
             (_results[index], _isCommitted) = (receipt.Result, true);
-        int? silent = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => (int?)r.Index).Min();
+        var unheard = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => r.Index).ToList();
         if (!_isCommitted)
-            return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, silent, reports.Any(r => r is not null));
+            return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, unheard, reports.Any(r => r is not null));
+        _skipped = [];
+        if (unheard is [var silent, ..])
+            return now < deadline ? new Step.Await(silent) : new Step.Committed(_results);
 
         // A participant may have reported before a concurrent call reached it.
-        var mayBeOutdated = !wasCommitted && silent is null && _results.Count < reports.Count;
-        return (silent is not null && now < deadline) || mayBeOutdated ? Lookup(now) : new Step.Committed(_results);
+        return !wasCommitted && _results.Count < reports.Count ? Lookup(now) : new Step.Committed(_results);
     }
 
     /// <summary>Whether a receipt with the request's id is for the same operations.</summary>
@@ -144,6 +169,9 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         var timeout = TimeSpan.FromTicks(Math.Clamp(Remaining(now).Ticks, shortest.Ticks, longest.Ticks));
         return isGivingUp
             ? new(ExponentialBackoff.After(_barrierLookups++, shortest, timeout), _request.Key, IsFenced: true, _request.Timestamp)
+            {
+                Skipped = _skipped,
+            }
             : new(timeout, _request.Key, IsFenced: _isCommitted || MayShareId, BarrierSeed: null);
     }
 
@@ -158,14 +186,15 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         return IsOwn(first) ? outcome : new Step.Mismatch(outcome);
     }
 
-    private Step WithoutReceipt(TimeSpan now, int? silent, bool hasAnyResponded)
+    private Step WithoutReceipt(TimeSpan now, List<int> unheard, bool hasAnyResponded)
     {
+        var silent = unheard.Cast<int?>().FirstOrDefault();
         if (IsAbortCertain)
             return GiveUp(silent);
         if (_barrierLookups > 0 && (hasAnyResponded || _canNobodyVote))
             return GiveUp(silent);
-        if (silent is not null && now < deadline)
-            return Lookup(now);
+        if (now < deadline && unheard.Except(_skipped).ToList() is [var awaited, ..])
+            return new Step.Await(awaited);
         if (_isForgotten)
             return new Step.Forgotten();
         if (_abort is null)
@@ -176,7 +205,12 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
             return Retry(now);
         if (!MayShareId)
             return GiveUp(silent);
-        return hasAnyResponded ? Lookup(now) : new Step.InDoubt();
+        if (hasAnyResponded)
+            return Lookup(now);
+        if (_skipped.IsEmpty || (_hasAttempted && _abort.Cause == AbortCause.Timeout))
+            return new Step.InDoubt();
+        _abort = _abort with { Cause = AbortCause.Overloaded };
+        return GiveUp(silent);
     }
 
     private Step.Aborted GiveUp(int? silent)
@@ -188,7 +222,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
             var reason = _abort.Cause == AbortCause.Conflict || _lastConflict is null
                 ? _abort.Reason
                 : $"{_abort.Reason}; in an earlier attempt, {_lastConflict}";
-            return new(new Abort(AbortCause.Timeout, silent ?? _abort.Participant, reason));
+            return new(new Abort(AbortCause.Timeout, _skipped.IsEmpty ? silent ?? _abort.Participant : _abort.Participant, reason));
         }
 
         var isPartial = _abort.Cause == AbortCause.Overloaded && MayShareId;

@@ -3,7 +3,10 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 /// <summary>What an <see cref="Execution"/> asks its shell to do next, or how it has ended.</summary>
 internal abstract record Step
 {
-    /// <summary>After the delay, run a new transaction with a new id, and report with <see cref="Execution.OnOutcome"/>.</summary>
+    /// <summary>
+    /// After the delay, ask for admission. Report a refusal with <see cref="Execution.OnRefusal"/>. Otherwise run a new transaction with a
+    /// new id, and report with <see cref="Execution.OnOutcome"/>.
+    /// </summary>
     /// <param name="Request">For <see cref="Run.Request"/>.</param>
     /// <param name="MaxSilence">For <see cref="Run.MaxSilence"/>.</param>
     /// <param name="Delay">The pause before it.</param>
@@ -19,9 +22,15 @@ internal abstract record Step
     /// <summary>Send the question to each participant, and report with <see cref="Execution.OnReceipts"/>.</summary>
     public sealed record Lookup(TimeSpan Timeout, UInt128 Key, bool IsFenced, long? BarrierSeed) : Step
     {
+        /// <summary>The positions of the participants that are not asked, and count as silent. A question would only harm them.</summary>
+        public IReadOnlyCollection<int> Skipped { get; init; } = [];
+
         public GetReceipt ToQuestion(ClientId client, long number, string participant) =>
             new(client, number, participant, Key, IsFenced, BarrierSeed);
     }
+
+    /// <summary>Wait in admission until this participant responds, and continue with <see cref="Execution.Find"/>.</summary>
+    public sealed record Await(int Participant) : Step;
 
     /// <summary>The request was committed. A participant whose result is not known is missing.</summary>
     public sealed record Committed(IReadOnlyDictionary<int, Operation?> Results) : Step;

@@ -98,7 +98,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
         }
         else
         {
-            SendPrepare(_unvoted, effects);
+            SendPrepare(now, _unvoted, effects);
         }
     }
 

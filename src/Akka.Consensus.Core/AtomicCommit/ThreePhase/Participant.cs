@@ -28,6 +28,9 @@ internal class Participant(string name, Transaction transaction, Operation opera
     /// <inheritdoc/>
     public override string Awaited => _askingSince is null ? base.Awaited : string.Join(", ", OtherParticipants);
 
+    /// <inheritdoc/>
+    protected override bool SuspectsBySilence => true;
+
     private IEnumerable<string> OtherParticipants => Transaction.Participants.Where(p => p != Name);
 
     /// <inheritdoc/>

@@ -61,7 +61,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     }
 
     /// <inheritdoc/>
-    protected override void Send(TimeSpan now, Effects effects) => SendPrepare(_unvoted, effects);
+    protected override void Send(TimeSpan now, Effects effects) => SendPrepare(now, _unvoted, effects);
 
     /// <summary>Whether the transaction can commit, given the participants that have not voted.</summary>
     protected virtual bool MayCommit(IReadOnlyCollection<string> unvoted) => unvoted.Count == 0;

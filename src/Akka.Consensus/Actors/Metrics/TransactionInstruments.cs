@@ -12,6 +12,9 @@ internal static class TransactionInstruments
     private static readonly Tally Outcomes = new(
         ConsensusTelemetry.Meter, "akka.consensus.transactions", "{transaction}", "Transactions that the process has begun, by outcome.");
 
+    private static readonly Tally Refusals = new(ConsensusTelemetry.Meter, "akka.consensus.transactions.overloaded", "{transaction}",
+        "Transactions that the process has begun, and that were refused for overload.");
+
     private static readonly DurationHistogram Duration = new(
         ConsensusTelemetry.Meter, "akka.consensus.transaction.duration", "Time from sending a transaction until its outcome arrives.");
 
@@ -30,6 +33,9 @@ internal static class TransactionInstruments
         Outcomes.Add(1, ConsensusTelemetry.Group(group), new("outcome", outcome));
         Duration.Record(duration, ConsensusTelemetry.Group(group), new("outcome", outcome));
     }
+
+    /// <summary>A call has met a limit. It also counts as ended.</summary>
+    public static void Overloaded(string group) => Refusals.Add(1, ConsensusTelemetry.Group(group));
 
     private static IEnumerable<Measurement<double>> Observe() =>
         Members.Select(member => new Measurement<double>(member.Key.Oldest?.Age.TotalSeconds ?? 0, member.Value));

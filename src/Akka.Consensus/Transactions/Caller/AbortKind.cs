@@ -9,7 +9,7 @@ public enum AbortKind
     /// <summary>A participant voted no. A repeat with the same id is refused too.</summary>
     Refused,
 
-    /// <summary>A participant could not examine its operation: its code, a serializer or its database failed.</summary>
+    /// <summary>A participant cannot start, or could not examine its operation: its code, a serializer or its database failed.</summary>
     Failed,
 
     /// <summary>Another transaction held a key or a lock. Never from <see cref="IAtomicTransaction.ExecuteAsync"/>.</summary>
@@ -18,6 +18,9 @@ public enum AbortKind
     /// <summary>A participant did not vote in time: it was down, slow, or still waiting for other transactions.</summary>
     Timeout,
 
-    /// <summary>A limit was reached. An earlier call with the same id may have committed, so try again later with that id.</summary>
+    /// <summary>
+    /// The call could not run in its time, or a limit was reached. An earlier call with the same id may have committed, so try again later
+    /// with that id.
+    /// </summary>
     Overloaded,
 }

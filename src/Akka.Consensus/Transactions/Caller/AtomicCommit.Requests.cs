@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Support;
@@ -19,7 +21,7 @@ public sealed partial class AtomicCommit
     private const int MaxIdPrefix = 100;
 
     private readonly SharedCallerState _state;
-    private readonly AttemptSlots _slots;
+    private readonly SharedAdmission _admission;
 
     private CommitSettings Settings => _consensus.Settings.Commit;
 
@@ -50,24 +52,40 @@ public sealed partial class AtomicCommit
         while (step is Step.Attempt next)
         {
             await Task.Delay(next.Delay, cancellationToken).ConfigureAwait(false);
-            var (slot, refusal) = await _slots.EnterAsync(request.Participants, execution.Remaining(Clock.Now), cancellationToken)
-                .ConfigureAwait(false);
-            using (slot)
-                step = refusal is null ? await AttemptAsync(next).ConfigureAwait(false) : execution.OnAbort(Clock.Now, refusal);
+            var verdict = await _admission.EnterAsync(execution.NewTicket(request.Participants), cancellationToken).ConfigureAwait(false)
+                ?? throw SystemTermination.Failure;
+            step = verdict.Refusal is null
+                ? await AttemptAsync(next, verdict.Ticket).ConfigureAwait(false)
+                : execution.OnRefusal(Clock.Now, verdict);
             step = await InquireAsync(request, execution, step, cancellationToken).ConfigureAwait(false);
         }
 
-        return OutcomeOf(request, step) ?? latest ?? throw new ConsensusOverloadedException(
-            $"Transaction {request.Id} was still waiting behind this process's other calls. {Execution.OnlyThisCall}");
+        return OutcomeOf(request, step) ?? latest ?? throw new ConsensusUnavailableException(
+            $"Transaction {request.Id} was not started, because its participants did not respond. {Execution.OnlyThisCall}");
 
-        async Task<Step> AttemptAsync(Step.Attempt next)
+        async Task<Step> AttemptAsync(Step.Attempt next, Ticket ticket)
         {
-            var taken = await TakeSerialAsync(request, execution, cancellationToken).ConfigureAwait(false);
-            var attempt = Place(AttemptIdOf(request, isFirst: latest is null), request.Participants, request.Options, taken);
-            begun(latest = new InDoubt(attempt, request));
-            var reply = await RunAttemptAsync(attempt, request, next, execution, cancellationToken).ConfigureAwait(false);
-            _state.Observe(reply);
-            return execution.OnOutcome(Clock.Now, attempt, reply);
+            Transaction? attempt = null;
+            try
+            {
+                var taken = await TakeSerialAsync(request, execution, cancellationToken).ConfigureAwait(false);
+                attempt = Place(AttemptIdOf(request, isFirst: latest is null), request.Participants, request.Options, taken);
+                begun(latest = new InDoubt(attempt, request));
+                var reply = await RunAttemptAsync(attempt, request, next, execution, cancellationToken).ConfigureAwait(false);
+                _state.Observe(reply);
+                _admission.Finish(ticket, attempt, reply);
+                return execution.OnOutcome(Clock.Now, attempt, reply);
+            }
+            catch (OperationCanceledException) when (attempt is not null)
+            {
+                _ = LeaveWhenDecidedAsync(ticket, attempt);
+                throw;
+            }
+            catch
+            {
+                _admission.Leave(ticket);
+                throw;
+            }
         }
     }
 
@@ -78,6 +96,23 @@ public sealed partial class AtomicCommit
         return step is Step.NotFound ? null : OutcomeOf(request, step) ?? throw new ConsensusUnavailableException(
             $"The outcome of {request.Id} is not known. An attempt is undecided, or a participant did not respond in time. Ask again.");
     }
+
+    /// <summary>
+    /// A cancelled attempt goes on, so it keeps its slots. Otherwise callers that give up early would pass every limit. Unlike a repeat of
+    /// the attempt, a question cannot begin it after its caller has left.
+    /// </summary>
+    private async Task LeaveWhenDecidedAsync(Ticket ticket, Transaction attempt)
+    {
+        Task asked = _requests.AskAsync(To(attempt.Coordinator), (client, number) => new Ask(client, number, attempt),
+            Settings.SlotLifetime, CancellationToken.None);
+        await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _admission.Leave(ticket);
+    }
+
+    private async Task<(bool HasResponded, ParticipantFault? Fault)> ProbeAsync(ProbeDue probe) =>
+        await LookUpAsync(probe.Participant, probe.Question, CancellationToken.None).ConfigureAwait(false) is not null
+            ? (true, null)
+            : (false, (await _faults.FindAsync([probe.Participant]).ConfigureAwait(false)).FirstOrDefault());
 
     // The request's id is there for operators. The suffix makes it unique.
     private static TransactionId AttemptIdOf(CallerRequest request, bool isFirst) => isFirst && !request.Tag.IsRepeatable
@@ -139,32 +174,40 @@ public sealed partial class AtomicCommit
     {
         if (step is Step.Diagnose(var attempt))
         {
-            var found = await FindNonParticipantsAsync(attempt, cancellationToken).ConfigureAwait(false);
-            step = execution.OnDiagnosis(Clock.Now, attempt, found);
+            var found = await FindFaultsAsync(attempt, cancellationToken).ConfigureAwait(false);
+            step = execution.OnDiagnosis(Clock.Now, attempt.Participants, found);
         }
 
-        while (step is Step.Lookup lookup)
+        while (true)
         {
-            var reports = await Task.WhenAll(request.Participants.Select(name => AskAsync(name, lookup))).ConfigureAwait(false);
+            if (step is Step.Await(var silent))
+            {
+                await _admission.AwaitAsync(execution.NewTicket([request.Participants[silent]]), cancellationToken).ConfigureAwait(false);
+                step = execution.Find(Clock.Now);
+            }
+
+            if (step is not Step.Lookup lookup)
+                return step;
+            var reports = await Task.WhenAll(request.Participants.Select((name, index) => lookup.Skipped.Contains(index)
+                ? Task.FromResult<ReceiptReport?>(null)
+                : LookUpAsync(name, lookup, cancellationToken))).ConfigureAwait(false);
             step = execution.OnReceipts(_system.WhenTerminated.IsCompleted ? TimeSpan.MaxValue : Clock.Now, reports);
         }
+    }
 
-        return step;
-
-        async Task<ReceiptReport?> AskAsync(string participant, Step.Lookup lookup)
+    private async Task<ReceiptReport?> LookUpAsync(string participant, Step.Lookup lookup, CancellationToken cancellationToken)
+    {
+        try
         {
-            try
-            {
-                var voters = Candidates();
-                return await _requests.AskAsync((client, number) => [.. voters.Select(voter =>
-                        new RequestTarget(To(voter), lookup.ToQuestion(client, number, participant)))],
-                    lookup.Timeout, cancellationToken).ConfigureAwait(false) as ReceiptReport;
-            }
-            catch (Exception unanswered) when (IsUnanswered(unanswered))
-            {
-                await Task.Delay(Settings.RetryInterval, cancellationToken).ConfigureAwait(false);
-                return null;
-            }
+            var voters = Candidates();
+            return await _requests.AskAsync((client, number) => [.. voters.Select(voter =>
+                    new RequestTarget(To(voter), lookup.ToQuestion(client, number, participant)))],
+                lookup.Timeout, cancellationToken).ConfigureAwait(false) as ReceiptReport;
+        }
+        catch (Exception unanswered) when (IsUnanswered(unanswered))
+        {
+            await Task.Delay(Settings.RetryInterval, cancellationToken).ConfigureAwait(false);
+            return null;
         }
     }
 

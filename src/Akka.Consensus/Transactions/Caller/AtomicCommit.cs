@@ -6,6 +6,7 @@ using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Client;
 
 namespace Akka.Consensus.Transactions;
@@ -21,6 +22,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
     private readonly ExtendedActorSystem _system;
     private readonly Consensus _consensus;
     private readonly Requests _requests;
+    private readonly FaultFinder _faults;
     private Preference? _preferred;
 
     internal AtomicCommit(ExtendedActorSystem system)
@@ -42,7 +44,8 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
 
         _requests = Requests.Get(system);
         _state = new SharedCallerState(FetchSerialsAsync);
-        _slots = new AttemptSlots(Settings);
+        _faults = new FaultFinder(_consensus);
+        _admission = new SharedAdmission(Settings, ProbeAsync, system.WhenTerminated);
     }
 
     private sealed record Preference(NodeId Voter, TimeSpan Until);
@@ -103,7 +106,14 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         {
             var outcome = await call().ConfigureAwait(false);
             label = outcome switch { Committed => "committed", Aborted => "aborted", InDoubt => "in_doubt", _ => "forgotten" };
+            if (outcome is Aborted { Kind: AbortKind.Overloaded } refused)
+                ReportOverload(refused.Reason);
             return outcome;
+        }
+        catch (ConsensusOverloadedException refused)
+        {
+            ReportOverload(refused.Message);
+            throw;
         }
         catch (OperationCanceledException)
         {
@@ -116,23 +126,37 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         }
     }
 
+    private void ReportOverload(string reason)
+    {
+        TransactionInstruments.Overloaded(_consensus.Settings.Group);
+        if (LogLimit.Of(_system).TryPass("overload", subject: ""))
+        {
+            _system.ConsensusLog().Warning("Transactions are being refused for overload. The metric akka.consensus.transactions.overloaded "
+                + "counts them. The latest reason: {0}", reason);
+        }
+    }
+
     private async ValueTask<TransactionOutcome> ExplainAsync(Transaction transaction, TransactionOutcome outcome, CancellationToken stop)
     {
         if (outcome is not Aborted { Kind: AbortKind.Timeout }
-            || await FindNonParticipantsAsync(transaction, stop).ConfigureAwait(false) is not [var found, ..])
+            || await FindFaultsAsync(transaction, stop).ConfigureAwait(false) is not [var found, ..])
             return outcome;
-        return Aborted.Of(Abort.OfNonParticipant(transaction, found), transaction.Participants);
+        return Aborted.Of(found.ToAbort(transaction.Participants), transaction.Participants);
     }
 
-    private async Task<string[]> FindNonParticipantsAsync(Transaction transaction, CancellationToken stop)
+    private async Task<ParticipantFault[]> FindFaultsAsync(Transaction transaction, CancellationToken stop)
     {
-        var found = await NonParticipants.FindAsync(_consensus, transaction, stop).ConfigureAwait(false);
+        // The abort is known, so a cancellation only ends the search for its cause.
+        var search = _faults.FindAsync(transaction.Participants);
+        await ((Task)search).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var found = search.IsCompletedSuccessfully ? await search.ConfigureAwait(false) : [];
         if (found.Length == 0)
             return found;
 
-        // Otherwise the coordinator would repeat the abort to them without end. The outcome does not depend on its answer.
+        // Otherwise the coordinator repeats the abort until it finds the faults itself. The outcome does not depend on its answer.
+        string[] names = [.. found.Select(fault => fault.Name)];
         Task told = _requests.AskAsync(To(transaction.Coordinator),
-            (client, number) => new Ask(client, number, transaction) { NonParticipants = found }, _requests.Settings.RequestTimeout, stop);
+            (client, number) => new Ask(client, number, transaction) { NonParticipants = names }, _requests.Settings.RequestTimeout, stop);
         await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return found;
     }

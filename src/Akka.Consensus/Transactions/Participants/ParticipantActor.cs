@@ -259,24 +259,19 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         // By default this is only logged, and the actor would continue although an event is missing.
-        base.OnPersistRejected(cause, @event, sequenceNr);
-        WarnOfEnd();
+        OnJournalFailure(isWrite: true, cause, () => base.OnPersistRejected(cause, @event, sequenceNr));
         Context.Stop(Self);
     }
 
     /// <inheritdoc/>
-    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
-    {
-        base.OnPersistFailure(cause, @event, sequenceNr);
-        WarnOfEnd();
-    }
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+        OnJournalFailure(isWrite: true, cause, () => base.OnPersistFailure(cause, @event, sequenceNr));
 
     /// <inheritdoc/>
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
-        base.OnRecoveryFailure(reason, message);
         Checks.ReportFailure(reason);
-        WarnOfEnd();
+        OnJournalFailure(isWrite: false, reason, () => base.OnRecoveryFailure(reason, message));
     }
 
     /// <summary>Passes an authorized message to the role.</summary>
@@ -362,8 +357,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         }
         catch (Exception unfit) when (unfit is not (InvariantException or EntityStateException))
         {
-            _log.Warning("{0} refuses transaction {1}: {2} ({3} in {4})", PersistenceId, prepare.Transaction.Id, unfit.Message,
-                unfit.GetType().Name, $"{unfit.TargetSite?.DeclaringType?.Name}.{unfit.TargetSite?.Name}");
+            Checks.LogRefusal(prepare.Transaction.Id, unfit);
             Reject(prepare.Transaction.Id, AbortCause.Failed, unfit.Message);
         }
     }
@@ -438,6 +432,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private void EndRecovery()
     {
         _lease?.Start();
+        Checks.Succeeded(isWrite: false);
         Checks.CheckShard();
         Checks.CheckOwners(_owners);
         _snapshots.Plan.Start();
@@ -476,7 +471,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _snapshots.IsConverting = false;
         _snapshots.Plan.Stored();
         var then = _lease?.Guard(written) ?? written;
-        PersistAsync(ForJournal(stored), _ => then());
+        PersistAsync(ForJournal(stored), _ =>
+        {
+            Checks.Succeeded(isWrite: true);
+            then();
+        });
     }
 
     private void Tell(IOutcome outcome)
@@ -515,8 +514,12 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Wiring.Active.Forget(Wiring.Name);
     }
 
-    private void WarnOfEnd()
+    /// <summary>Each message starts a failed entity again, so Akka's log entry is limited in rate too.</summary>
+    private void OnJournalFailure(bool isWrite, Exception cause, Action logInAkka)
     {
+        if (!Checks.Failed(isWrite, cause))
+            return;
+        logInAkka();
         if (!ParticipantSupervision.IsSupervised(Self) && !Actors.Peering.MovableParticipants.StartsOnDemand(Self))
         {
             _log.Error("{0} is stopping, and its transactions are blocked until it is started again as {1}. "

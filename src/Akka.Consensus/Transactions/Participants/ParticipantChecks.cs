@@ -14,16 +14,50 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
 {
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromMinutes(5);
 
+    private readonly ParticipantFailures _failures = ParticipantFailures.Of(context.System);
+    private readonly LogLimit _logLimit = LogLimit.Of(context.System);
+    private bool _hasWritten;
+
     public ParticipantProblems Problems { get; } = ParticipantProblems.Of(context.System);
 
     private string Id => actor.PersistenceId;
+
+    private string Name => role.StableName ?? ParticipantWiring.NameOf((ExtendedActorSystem)context.System, context.Self);
+
+    /// <summary>The participant is stopping, because its recovery or a write has failed.</summary>
+    /// <returns>Whether to log that.</returns>
+    public bool Failed(bool isWrite, Exception cause)
+    {
+        _failures.Add(Name, isWrite, cause, isLasting: cause is EntityStateException || ParticipantFailures.IsAboutData(cause));
+        return _logLimit.TryPass(isWrite ? "failed write" : "failed recovery", Id);
+    }
+
+    /// <summary>The participant has recovered, or has stored an event.</summary>
+    public void Succeeded(bool isWrite)
+    {
+        if (!_hasWritten)
+            _failures.Clear(Name, hasWritten: _hasWritten = isWrite);
+    }
+
+    public void LogRefusal(TransactionId id, Exception cause)
+    {
+        if (_logLimit.TryPass($"failure with {cause.GetType().Name}", Id))
+        {
+            log.Warning("{0} refuses transaction {1}: {2} ({3} in {4})", Id, id, cause.Message, cause.GetType().Name,
+                $"{cause.TargetSite?.DeclaringType?.Name}.{cause.TargetSite?.Name}");
+        }
+    }
 
     public void ReportFailure(Exception cause) =>
         Report(Id, $"The participant {Id} cannot recover. {cause.Message}", isPermanent: cause is EntityStateException);
 
     /// <summary>Logs a problem, which degrades health until the participant recovers without one.</summary>
-    public void ReportState(string problem, bool mayStart = true) =>
+    public void ReportState(string problem, bool mayStart = true)
+    {
         LogAndReport(Id, $"The participant {Id} {(mayStart ? "may have a wrong state" : "refuses to start")}. {problem}");
+        if (!mayStart)
+            _failures.AddRefusal(Name, problem);
+    }
 
     /// <summary>The journal has no trace of this loss, so a recovery must not end the report.</summary>
     public void ReportLostVote(TransactionId id) => LogAndReport($"{Id}\nvote",
@@ -75,9 +109,11 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         if (role.StableName is null || ReplayFilterCheck.FindProblem(config, plugin) is not { } problem)
             return true;
         Problems.Report(problem, degrades: true);
-        if (hasGaps)
-            LogAndReport(Id, $"{Id} is stopping, because some of its events were not replayed. {problem}");
-        return !hasGaps;
+        if (!hasGaps)
+            return true;
+        LogAndReport(Id, $"{Id} is stopping, because some of its events were not replayed. {problem}");
+        _failures.AddRefusal(Name, problem);
+        return false;
     }
 
     public void CheckEnlistment(Transaction transaction)
@@ -105,7 +141,8 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
     private void LogAndReport(string key, string problem)
     {
         Report(key, problem, isPermanent: true);
-        log.Error("{0}", problem);
+        if (_logLimit.TryPass("problem with their state", problem))
+            log.Error("{0}", problem);
     }
 
     /// <summary>

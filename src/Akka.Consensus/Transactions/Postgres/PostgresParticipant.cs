@@ -51,6 +51,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly Actors.LogLimit _logLimit = Actors.LogLimit.Of(Context.System);
     private readonly DbDataSource _database;
     private readonly Func<DbTransaction, object, CancellationToken, Task<string?>> _execute;
     private readonly PreparedTransactions _prepared;
@@ -343,7 +344,8 @@ public sealed partial class PostgresParticipant : ParticipantActor
             }
             catch (Exception away) when (!_stopping.IsCancellationRequested)
             {
-                _log.Warning("{0} could not {1}, and will retry in {2} s: {3}", PersistenceId, what, wait.TotalSeconds, away.Message);
+                if (_logLimit.TryPass("failed statement", PersistenceId))
+                    _log.Warning("{0} could not {1}, and will retry in {2} s: {3}", PersistenceId, what, wait.TotalSeconds, away.Message);
             }
 
             await Task.Delay(wait, _stopping.Token).ConfigureAwait(false);

@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Support;
@@ -7,13 +9,18 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
 /// <summary>
-/// Carries out the steps of the product's <see cref="Execution"/>, as the API does. Its timestamps come from its own clock, which may
-/// differ from the others by minutes. It loses its calls when it crashes.
+/// Carries out the steps of the product's <see cref="Execution"/> and <see cref="Admission"/>, as the API does. Its timestamps come from
+/// its own clock, which may differ from the others by minutes. It loses its calls when it crashes.
 /// </summary>
 internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRole
 {
-    private readonly RequestClient _requests = new(new ClientSettings { RetryInterval = shop.Bank.Plan.ClientRetryInterval });
-    private readonly SortedDictionary<long, (Call Call, Action<IReply?> Then)> _continuations = [];
+    private readonly RequestClient _requests =
+        cores.Others.NewRequests(new ClientSettings { RetryInterval = shop.Bank.Plan.ClientRetryInterval });
+
+    private readonly Admission _admission = cores.NewAdmission(shop.Bank.Plan.Settings);
+    private readonly Dictionary<Call, Ticket> _tickets = [];
+    private readonly Dictionary<Ticket, Action<Verdict>> _entering = [];
+    private readonly SortedDictionary<long, (Call? Call, Action<IReply?> Then)> _continuations = [];
     private readonly PriorityQueue<Action, TimeSpan> _delayed = new();
     private readonly Effects _effects = new();
     private readonly CallerState _state = new();
@@ -21,7 +28,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
 
     public List<Call> Pending { get; } = [];
 
-    public Pace Pace => Pending.Count == 0 ? Pace.Idle : Pace.Busy;
+    public Pace Pace => Pending.Count == 0 && _admission.IsIdle ? Pace.Idle : Pace.Busy;
 
     private CommitSettings Settings => shop.Bank.Plan.Settings;
 
@@ -39,7 +46,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
     }
 
     /// <summary>Stops waiting. An attempt that was sent goes on.</summary>
-    public void Cancel(Call call)
+    public void Cancel(TimeSpan now, Call call, Effects effects)
     {
         Pending.Remove(call);
         foreach (var (number, _) in _continuations.Where(waiting => waiting.Value.Call == call).ToList())
@@ -47,6 +54,14 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
             _continuations.Remove(number);
             _requests.Cancel(number);
         }
+
+        if (_tickets.Remove(call, out var ticket))
+        {
+            _entering.Remove(ticket);
+            _admission.Leave(now, ticket, _effects);
+        }
+
+        Continue(now, effects);
     }
 
     public void Recover(IEvent stored) => throw new InvariantException("a client stores nothing");
@@ -59,6 +74,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         while (_delayed.TryPeek(out _, out var due) && due <= now)
             _delayed.Dequeue()();
         _requests.Tick(now, _effects);
+        _admission.Tick(now, _effects);
         Continue(now, effects);
     }
 
@@ -77,6 +93,10 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
             var reply = (effect.Outcome as Replied)?.Reply;
             if ((reply?.Number ?? (effect.Outcome as NotReplied)?.Number) is { } number && _continuations.Remove(number, out var next))
                 next.Then(reply);
+            else if (effect.Outcome is Verdict verdict && _entering.Remove(verdict.Ticket, out var then))
+                then(verdict);
+            else if (effect.Outcome is ProbeDue probe)
+                Probe(probe);
             else
                 effects.Add(effect);
         }
@@ -94,13 +114,25 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
                 _delayed.Enqueue(() => Do(call, execution, later with { Delay = TimeSpan.Zero }), _now + later.Delay);
                 break;
             case Step.Attempt next:
-                Place(call, attempt => Run(call, next.ToRun(self, 0, attempt, OperationsOf(call), execution.Remaining(_now)),
-                    execution.AnswerTimeout(_now), reply => Do(call, execution, execution.OnOutcome(_now, attempt, reply))));
+                Enter(call, execution.NewTicket(NamesOf(call)), verdict =>
+                {
+                    if (verdict.Refusal is null)
+                        Place(call, attempt => Attempt(call, execution, next, attempt));
+                    else
+                        Do(call, execution, execution.OnRefusal(_now, verdict));
+                });
                 break;
             case Step.Diagnose(var attempt):
-                // Even a wrong diagnosis must not lead to a false outcome.
-                var isWrong = shop.Random.Percent(shop.Bank.Plan.Refusals);
-                Do(call, execution, execution.OnDiagnosis(_now, attempt, isWrong ? attempt.Participants[1..] : []));
+                var faults = attempt.Participants.Select((name, index) => Diagnose(name, mayBeNoParticipant: index > 0));
+                Do(call, execution, execution.OnDiagnosis(_now, attempt.Participants, [.. faults.OfType<ParticipantFault>()]));
+                break;
+            case Step.Await(var silent):
+                _admission.Suspect(_now, NamesOf(call)[silent]);
+                Enter(call, execution.NewTicket([NamesOf(call)[silent]]), verdict =>
+                {
+                    _admission.Leave(_now, verdict.Ticket, _effects);
+                    Do(call, execution, execution.Find(_now));
+                });
                 break;
             case Step.Lookup lookup:
                 LookUp(call, lookup, reports => Do(call, execution, execution.OnReceipts(_now, reports)));
@@ -110,6 +142,31 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
                 break;
         }
     }
+
+    private void Enter(Call call, Ticket ticket, Action<Verdict> then)
+    {
+        (_tickets[call], _entering[ticket]) = (ticket, then);
+        _admission.Enter(_now, ticket, _effects);
+    }
+
+    private void Attempt(Call call, Execution execution, Step.Attempt step, Transaction attempt) =>
+        Run(call, step.ToRun(self, 0, attempt, OperationsOf(call), execution.Remaining(_now)), execution.AnswerTimeout(_now), reply =>
+        {
+            _admission.Finish(_now, _tickets[call], attempt, reply, _effects);
+            Do(call, execution, execution.OnOutcome(_now, attempt, reply));
+        });
+
+    private void Probe(ProbeDue probe) =>
+        Ask(call: null, first: null, (_, number) => probe.Question.ToQuestion(self, number, probe.Participant), probe.Question.Timeout,
+            reply => _admission.Probed(_now, probe.Participant, hasResponded: reply is not null,
+                reply is null ? Diagnose(probe.Participant, mayBeNoParticipant: false) : null, _effects));
+
+    /// <summary>Even a wrong diagnosis must not lead to a false outcome, unless it finds that no enlisted actor is a participant.</summary>
+    private ParticipantFault? Diagnose(string name, bool mayBeNoParticipant) => shop.Random.Percent(shop.Bank.Plan.Refusals)
+        ? new ParticipantFault(name, mayBeNoParticipant && shop.Random.Percent(50) ? null : "cannot start.")
+        : null;
+
+    private static ImmutableArray<string> NamesOf(Call call) => [.. call.Request.Parts.Select(part => part.Participant)];
 
     private static Operation[] OperationsOf(Call call) => [.. call.Request.Parts.Select(part => part.Access.ToOperation())];
 
@@ -124,6 +181,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
     private void End(Call call, Step outcome)
     {
         Pending.Remove(call);
+        _tickets.Remove(call);
         shop.Oracles.Ended(call, outcome);
     }
 
@@ -158,8 +216,10 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
     private void LookUp(Call call, Step.Lookup lookup, Action<ReceiptReport?[]> then)
     {
         var request = call.Request;
-        var (reports, missing) = (new ReceiptReport?[request.Parts.Count], request.Parts.Count);
-        foreach (var (index, (name, _)) in request.Parts.Index())
+        var (reports, missing) = (new ReceiptReport?[request.Parts.Count], request.Parts.Count - lookup.Skipped.Count);
+        if (missing == 0)
+            then(reports);
+        foreach (var (index, (name, _)) in request.Parts.Index().Where(part => !lookup.Skipped.Contains(part.Index)))
         {
             Ask(call, first: null, (_, number) => lookup.ToQuestion(self, number, name), lookup.Timeout, reply =>
             {
@@ -170,7 +230,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         }
     }
 
-    private void Ask(Call call, NodeId? first, Func<NodeId, long, NumberedRequest> question, TimeSpan timeout, Action<IReply?> then)
+    private void Ask(Call? call, NodeId? first, Func<NodeId, long, NumberedRequest> question, TimeSpan timeout, Action<IReply?> then)
     {
         var (number, nodes) = (shop.NextNumber(), shop.Bank.Plan.NodeIds);
         first ??= shop.Random.Pick(nodes);

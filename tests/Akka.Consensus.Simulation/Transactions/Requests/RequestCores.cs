@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 
@@ -15,4 +16,9 @@ internal sealed class RequestCores
 
     public Func<RequestTag, TimeSpan, CommitSettings, Execution> NewExecution { get; init; } =
         (request, deadline, settings) => new Execution(request, deadline, settings);
+
+    public Func<CommitSettings, Admission> NewAdmission { get; init; } = settings => new Admission(settings);
+
+    /// <summary>The voters' cores, and the callers' clients.</summary>
+    public TransactionCores Others { get; init; } = TransactionCores.Correct;
 }

@@ -40,6 +40,7 @@ internal static class RequestMutants
         Storing("a refusal's receipt is not stored", change => change is Refused refused ? refused with { Receipt = null } : change),
         New("the digest is ignored", RequestOracles.TrueOutcome,
             new RequestCores { NewExecution = (request, deadline, settings) => new AnyDigest(request, deadline, settings) }),
+        .. SilenceMutants.All,
         .. EntityMutants.All.Select(mutant => New(mutant.Bug, RequestOracles.Serializable, mutant.Cores)),
     ];
 

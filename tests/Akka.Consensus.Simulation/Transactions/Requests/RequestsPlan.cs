@@ -85,6 +85,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             MaxVoteAge = TimeSpan.FromSeconds(random.Pick([2, 10])),
             MaxOutcomes = random.Percent(20) ? (int)random.Between(5, 50) : usual.MaxOutcomes,
             MaxQueued = random.Percent(20) ? (int)random.Between(1, 4) : usual.MaxQueued,
+            MaxAttempts = random.Pick([1, 4, 8, usual.MaxAttempts, usual.MaxAttempts]),
             IdRetention = random.Percent(30) ? TimeSpan.FromSeconds(random.Between(1, 4)) : usual.IdRetention,
             MaxReceiptBytes = random.Percent(20) ? random.Between(200, 2000) : usual.MaxReceiptBytes,
             MinReceiptBytes = random.Pick([0, 300]),

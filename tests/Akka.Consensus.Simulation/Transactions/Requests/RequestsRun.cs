@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Simulation.Faults;
 using Akka.Consensus.Simulation.Kit;
 
@@ -46,6 +47,7 @@ internal sealed class RequestsRun
         _shop.Clients.ForEach(client => Repeat(Commit.ThinkMax, () => Submit(client)));
         _shop.Resources.ForEach(resource => Repeat(4 * Schedule.Second,
             () => resource.Host.Call<ParticipantRole>((core, _, effects) => effects.Persist(resource.CheckpointOf(core)))));
+        Repeat(4 * Schedule.Second, ReportFalseFault);
         if (_plan.HasMoves && _plan.Databases < Commit.Participants)
         {
             var moves = new ParticipantMoves(_shop.Bank, Random)
@@ -94,11 +96,21 @@ internal sealed class RequestsRun
         Repeat(longestPause, action);
     });
 
+    /// <summary>A voter then gives up aborts, and delays commits, for a participant that may well have voted.</summary>
+    private void ReportFalseFault()
+    {
+        if (World.Faults.IsOver || !Random.Percent(Commit.Refusals))
+            return;
+        var voter = _shop.Bank.Coordinators(Random.Pick(Commit.NodeIds));
+        var faults = new FaultsFound([Random.Pick(Commit.ParticipantNames)]);
+        voter.Call<CoordinatorRole>((core, now, effects) => core.Receive(now, voter.Address, faults, effects));
+    }
+
     private void Submit(RoleHost client)
     {
         if (!World.Faults.IsOver && Random.Percent(_plan.Cancellations)
             && (client.Core as Caller)?.Pending.FindLast(call => call.Request.IsRepeatable) is { } running
-            && client.Call<Caller>((caller, _, _) => caller.Cancel(running)))
+            && client.Call<Caller>((caller, now, effects) => caller.Cancel(now, running, effects)))
         {
             _shop.Begin(Random.Pick(_shop.Clients), new Call(running.Request, CallKind.Execute, Commit.Timeout / Random.Pick([1, 20])));
             return;

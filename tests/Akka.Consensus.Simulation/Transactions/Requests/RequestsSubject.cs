@@ -34,12 +34,14 @@ internal sealed class RequestsSubject : Subject
 
     public override IReadOnlyList<string> Oracles { get; } =
     [
-        RequestOracles.Serializable, RequestOracles.Once, RequestOracles.TrueOutcome, RequestOracles.OldestFirst,
+        RequestOracles.Serializable, RequestOracles.Once, RequestOracles.TrueOutcome, RequestOracles.OldestFirst, SilenceRun.Oracle,
         Liveness.Rule(RequestOracles.CallsEnd),
         ExpiryOracles.NeverApplied, Liveness.Rule(ExpiryOracles.Shrinks),
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } = [.. RequestMutants.All, .. ExpiryMutants.All];
 
-    public override RunResult Run(RunRequest request) => new RequestsRun(request, new RequestCores()).Run(request.Seed);
+    public override RunResult Run(RunRequest request) => request.Seed % 50 == 3
+        ? new SilenceRun(request, new RequestCores()).Run(request.Seed)
+        : new RequestsRun(request, new RequestCores()).Run(request.Seed);
 }

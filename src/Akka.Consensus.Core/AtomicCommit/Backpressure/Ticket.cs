@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+
+namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
+
+/// <summary>A call's place in <see cref="Admission"/>, for one attempt.</summary>
+/// <param name="participants">The call's participants.</param>
+/// <param name="timestamp">The call's age, so that a retry does not wait behind younger calls.</param>
+/// <param name="deadline">When the call ends.</param>
+internal sealed class Ticket(ImmutableArray<string> participants, long timestamp, TimeSpan deadline)
+{
+    public ImmutableArray<string> Participants => participants;
+
+    public TimeSpan Deadline => deadline;
+
+    public static Comparer<Ticket> ByAge { get; } =
+        Comparer<Ticket>.Create((one, other) => (one.Timestamp, one.Number).CompareTo((other.Timestamp, other.Number)));
+
+    public static Comparer<Ticket> ByDeadline { get; } =
+        Comparer<Ticket>.Create((one, other) => (one.Deadline, one.Number).CompareTo((other.Deadline, other.Number)));
+
+    /// <summary>Unique, and rising in the order of arrival.</summary>
+    public long Number { get; set; }
+
+    public TimeSpan EnteredAt { get; set; }
+
+    /// <summary>The time that it had on arrival.</summary>
+    public TimeSpan Timeout => deadline - EnteredAt;
+
+    /// <summary>Its lanes, in one order for all calls, so that they cannot deadlock. Empty once it has left.</summary>
+    public Lane[] Lanes { get; set; } = [];
+
+    /// <summary>It has a slot in this many of its lanes, from the first on.</summary>
+    public int Held { get; set; }
+
+    /// <summary>The lane in whose queue it waits, or has last waited.</summary>
+    public Lane? Awaited { get; set; }
+
+    /// <summary>Null until it is admitted.</summary>
+    public TimeSpan? AdmittedAt { get; set; }
+
+    /// <summary>For each lane, the attempts that were in progress with this one at its admission.</summary>
+    public int[] Concurrency { get; set; } = [];
+
+    private long Timestamp => timestamp;
+}
+
+/// <summary>The end of a call's wait.</summary>
+/// <param name="Ticket">The call.</param>
+/// <param name="Refusal">Null if the call may begin its attempt.</param>
+/// <param name="Fault">The cause of the refusal, if a participant's process has reported one.</param>
+internal sealed record Verdict(Ticket Ticket, Abort? Refusal = null, ParticipantFault? Fault = null) : IOutcome;
+
+/// <summary>Send this question, look for a fault if it stays unanswered, and report with <see cref="Admission.Probed"/>.</summary>
+internal sealed record ProbeDue(string Participant, Requests.Step.Lookup Question) : IOutcome;

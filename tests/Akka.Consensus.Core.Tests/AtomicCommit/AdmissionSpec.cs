@@ -1,0 +1,231 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.AtomicCommit;
+
+/// <summary>Which calls of a process begin an attempt, and when.</summary>
+public sealed class AdmissionSpec
+{
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
+
+    private readonly Effects _effects = new();
+    private readonly List<Ticket> _running = [];
+    private readonly List<(Verdict Verdict, TimeSpan At)> _refused = [];
+    private readonly List<string> _probes = [];
+    private Admission _admission = new(new CommitSettings());
+    private TimeSpan _now;
+    private long _calls;
+
+    [Fact]
+    public void Calls_for_a_busy_participant_should_wait_in_a_bounded_queue_and_delay_no_others()
+    {
+        _admission = new(new CommitSettings { MaxAttempts = 4, MaxQueued = 1 });
+        var (first, second, _, other) = (Enter(30, "hot"), Enter(30, "a", "hot"), Enter(30, "b", "hot"), Enter(30, "b"));
+
+        var refusal = Assert.Single(_refused).Verdict.Refusal!;
+        Assert.Equal((AbortCause.Overloaded, 1), (refusal.Cause, refusal.Participant));
+        Assert.Equal([first, other], _running);
+        Commit(first);
+        Assert.Equal([other, second], _running);
+    }
+
+    [Fact]
+    public void Calls_that_end_in_any_way_should_leave_nothing()
+    {
+        _admission = new(new CommitSettings { MaxAttempts = 4 });
+        var (first, cancelled, _) = (Enter(30, "a"), Enter(30, "a", "b"), Enter(1, "a", "c"));
+
+        _admission.Leave(_now, cancelled, _effects);
+        Pass(2);
+        Miss(first);
+        Pass(70);
+
+        Assert.True(_admission.IsIdle);
+        Assert.Empty(_running);
+    }
+
+    [Fact]
+    public void An_attempt_that_stays_undecided_should_give_up_its_slot()
+    {
+        _admission = new(new CommitSettings { MaxAttempts = 4 });
+        var (stuck, next) = (Enter(30, "a"), Enter(30, "a"));
+
+        Pass(6);
+
+        Assert.Equal([stuck, next], _running);
+    }
+
+    [Theory]
+    [InlineData(3, 5, 50)]
+    [InlineData(10, 5, 50)]
+    [InlineData(10, 1, 50)]
+    [InlineData(10, 0.5, 50)]
+    [InlineData(3, 30, 200)]
+    [InlineData(10, 30, 200)]
+    public void An_overloaded_participant_should_keep_its_rate_and_the_rest_should_be_refused_on_arrival(int times, double timeout,
+        int millisecondsEach)
+    {
+        var (each, counted) = (TimeSpan.FromMilliseconds(millisecondsEach), TimeSpan.FromSeconds(60));
+        Serve(TimeSpan.FromSeconds((2 * timeout) + 10), each, arrivalsEach: times, timeout);
+        _refused.Clear();
+
+        var commits = Serve(counted, each, arrivalsEach: times, timeout);
+
+        Assert.InRange(commits / (counted / each), 0.85, 1);
+        Assert.InRange(_refused.Count(r => r.At == r.Verdict.Ticket.EnteredAt) / (double)_refused.Count, 0.9, 1);
+    }
+
+    [Fact]
+    public void A_burst_that_can_just_finish_should_commit_even_after_a_cold_start()
+    {
+        for (var i = 0; i < 500; i++)
+            Enter(30, "hot");
+        Pass(4.5);
+
+        var commits = Serve(TimeSpan.FromSeconds(26), TimeSpan.FromMilliseconds(50), arrivalsEach: 0, timeout: 0);
+
+        Assert.Equal(500, commits);
+    }
+
+    [Fact]
+    public void A_stall_should_begin_few_attempts_and_its_backlog_should_start_gradually()
+    {
+        for (var i = 0; i < 400; i++)
+        {
+            Enter(60, $"entity:account/{i}");
+            Pass(0.1);
+        }
+
+        Assert.InRange(_running.Count, 50, 70);
+        var (before, other) = (_running.Count, Enter(60, "entity:article/1"));
+        _running.Take(before).ToList().ForEach(Commit);
+
+        Assert.Contains(other, _running);
+        Assert.InRange(_running.Count, 3, 40);
+    }
+
+    [Fact]
+    public void Participants_that_are_down_should_not_delay_the_others_of_their_type()
+    {
+        for (var i = 0; i < 200; i++)
+        {
+            Enter(30, $"entity:account/down-{i}");
+            var healthy = Enter(30, "entity:account/up");
+            Assert.Contains(healthy, _running);
+            Commit(healthy);
+            Pass(0.2);
+            _running.Where(ticket => _now - ticket.AdmittedAt >= TimeSpan.FromSeconds(2)).ToList().ForEach(Miss);
+        }
+    }
+
+    [Fact]
+    public void Calls_for_an_unresponsive_participant_should_share_one_probe_and_take_no_slot_of_its_partner()
+    {
+        Miss(Enter(30, "a", "mute"));
+        var waiting = Enumerable.Range(0, 100).Select(_ => Enter(30, "a", "mute")).ToList();
+        Probed("a", hasResponded: true);
+
+        Assert.Equal([Enter(30, "a")], _running);
+        Assert.Equal(["a", "mute"], _probes);
+        Commit(_running[0]);
+        Probed("mute", hasResponded: true);
+        Assert.Equal(waiting[0], _running[0]);
+    }
+
+    [Fact]
+    public void A_fault_should_end_the_waiting_calls_and_be_checked_again_for_later_ones()
+    {
+        Miss(Enter(30, "broken"));
+        Enter(30, "broken");
+
+        Probed("broken", hasResponded: false, new ParticipantFault("broken", "cannot recover."));
+        var later = Enter(30, "broken");
+        Pass(1);
+
+        Assert.Equal("The participant broken cannot recover.", Assert.Single(_refused).Verdict.Refusal!.Reason);
+        Assert.Single(_probes);
+        Pass(5);
+        Probed("broken", hasResponded: true);
+        Assert.Equal([later], _running);
+    }
+
+    /// <summary>One participant commits its attempts in order. An attempt that runs out of time has cost it as much as a commit.</summary>
+    /// <returns>The commits.</returns>
+    private int Serve(TimeSpan time, TimeSpan each, int arrivalsEach, double timeout)
+    {
+        var (commits, wasted) = (0, 0);
+        for (var end = _now + time; _now < end;)
+        {
+            for (var i = 0; i < arrivalsEach; i++)
+                Enter(timeout, "hot");
+            Pass(each.TotalSeconds);
+            var late = _running.FindAll(ticket => ticket.Deadline < _now);
+            late.ForEach(Miss);
+            wasted += late.Count;
+            if (_probes.Remove("hot"))
+                Probed("hot", hasResponded: true);
+            if (wasted > 0)
+            {
+                wasted--;
+            }
+            else if (_running is [var first, ..])
+            {
+                Commit(first);
+                commits++;
+            }
+        }
+
+        return commits;
+    }
+
+    private Ticket Enter(double timeout, params string[] participants)
+    {
+        var ticket = new Ticket([.. participants], ++_calls, _now + TimeSpan.FromSeconds(timeout));
+        _admission.Enter(_now, ticket, _effects);
+        Collect();
+        return ticket;
+    }
+
+    private void Commit(Ticket ticket) => Finish(ticket, new Outcome(0, Decision.Commit, Reason: null));
+
+    private void Miss(Ticket ticket) => Finish(ticket, new Outcome(0, Decision.Abort, Abort.NoVote + ticket.Participants[0]));
+
+    private void Finish(Ticket ticket, Outcome outcome)
+    {
+        _running.Remove(ticket);
+        var attempt = new Transaction(new("t"), 1, CommitProtocol.TwoPhase, new("n1"), ticket.Participants, [], 1);
+        _admission.Finish(_now, ticket, attempt, outcome, _effects);
+        Collect();
+    }
+
+    private void Probed(string participant, bool hasResponded, ParticipantFault? fault = null)
+    {
+        _admission.Probed(_now, participant, hasResponded, fault, _effects);
+        Collect();
+    }
+
+    private void Pass(double seconds)
+    {
+        for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end;)
+        {
+            _admission.Tick(_now += Step, _effects);
+            Collect();
+        }
+    }
+
+    private void Collect()
+    {
+        foreach (var effect in _effects.Items)
+        {
+            if (effect.Outcome is Verdict { Refusal: null } admitted)
+                _running.Add(admitted.Ticket);
+            else if (effect.Outcome is Verdict refused)
+                _refused.Add((refused, _now));
+            else
+                _probes.Add(Assert.IsType<ProbeDue>(effect.Outcome).Participant);
+        }
+
+        _effects.Clear();
+    }
+}

@@ -1,0 +1,179 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.TestKit;
+using Akka.Consensus.Transactions;
+using Akka.Event;
+using Xunit;
+using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>A call for an entity that cannot start fails with the cause, and the voters then leave that entity alone.</summary>
+public sealed class BrokenEntitySpec : IAsyncLifetime
+{
+    private readonly ConcurrentQueue<string> _errors = new();
+    private ConsensusTestCluster _cluster = null!;
+    private ActorSystem _system = null!;
+    private IActorRef _region = null!;
+    private volatile string? _brokenPart;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await ConsensusTestCluster.StartAsync(new() { Voters = 1 });
+        _system = _cluster[_cluster.Roles[0]].System;
+        _system.EventStream.Subscribe(_system.ActorOf(Props.Create<ErrorRecorder>(_errors)), typeof(Error));
+
+        // A failure of the factory restarts the whole shard, so each entity has its own.
+        _region = await ClusterSharding.Get(_system)
+            .StartAsync("accounts", PropsOf, ClusterShardingSettings.Create(_system), new ShardPerEntity());
+        Assert.IsType<Committed>(await Begin("opening", "ada", "bob").ExecuteAsync(Patience));
+    }
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Theory]
+    [InlineData("factory", "cannot be created. FormatException: the factory is broken")]
+    [InlineData("constructor", "cannot be created. FormatException: the constructor is broken")]
+    [InlineData("replay", "cannot recover. FormatException: the replay is broken")]
+    public async Task Calls_should_fail_with_the_cause_until_the_entity_is_repaired(string part, string cause)
+    {
+        await BreakAsync(part);
+
+        foreach (var id in new[] { "first", "second" })
+        {
+            var failed = Assert.IsType<Aborted>(await Begin(id, "ada", "bob").ExecuteAsync(Patience));
+            Assert.Equal((AbortKind.Failed, 1), (failed.Kind, failed.ParticipantIndex));
+            Assert.Equal($"The participant entity:accounts/bob {cause}", failed.Reason);
+        }
+
+        await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
+        _brokenPart = null;
+        Assert.IsType<Committed>(await Begin("first", "ada", "bob").ExecuteAsync(Patience));
+    }
+
+    [Fact]
+    public async Task A_broken_entity_alone_should_not_deny_its_earlier_commit()
+    {
+        Assert.IsType<Committed>(await Begin("order", "bob").ExecuteAsync(Patience));
+        await BreakAsync("replay");
+
+        var repeat = Assert.IsType<Aborted>(await Begin("order", "bob").ExecuteAsync(Patience));
+
+        Assert.Equal(AbortKind.Overloaded, repeat.Kind);
+        Assert.Matches("the replay is broken.* may have committed", repeat.Reason);
+    }
+
+    [Fact]
+    public async Task The_voters_should_find_the_fault_without_the_caller_and_it_should_be_logged_once()
+    {
+        await BreakAsync("replay");
+        using var cancellation = new CancellationTokenSource();
+        var call = Begin("order", "ada", "bob").ExecuteAsync(Patience, cancellation.Token);
+        await UntilAsync(() => ActiveTransactions.Get(_system).List().Any(t => t.Id.Value.StartsWith("order", StringComparison.Ordinal)));
+
+        await cancellation.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
+        await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
+        Assert.Single(_errors, error => error.Contains("replaying", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("22021", false, 1, true)]
+    [InlineData("22001", true, 2, false)]
+    [InlineData("22001", true, 3, true)]
+    [InlineData("23505", true, 3, false)]
+    [InlineData("57P01", false, 3, false)]
+    [InlineData(null, false, 3, false)]
+    public void Only_refused_data_should_count_as_a_lasting_failure_of_the_journal(string? state, bool isWrite, int times, bool isLasting)
+    {
+        var (failures, cause) = (ParticipantFailures.Of(_system), new AggregateException(new SqlFailure(state)));
+
+        for (var i = 0; i < times; i++)
+        {
+            failures.Clear("carol", hasWritten: false);
+            failures.Add("carol", isWrite, cause, ParticipantFailures.IsAboutData(cause));
+        }
+
+        Assert.Equal(isLasting, failures.FindLasting("carol") is not null);
+        failures.Clear("carol", hasWritten: true);
+        Assert.Null(failures.FindLasting("carol"));
+    }
+
+    private async Task BreakAsync(string part)
+    {
+        var bob = (await _region.Ask<ActorIdentity>(new ShardingEnvelope("bob", new Identify(1)), Patience)).Subject;
+
+        // An entity that still owed an acknowledgement would be started again by its voter.
+        await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
+        await bob.GracefulStop(Patience);
+        _brokenPart = part;
+    }
+
+    private IAtomicTransaction Begin(string id, params string[] entities)
+    {
+        var transaction = AtomicCommit.Get(_system).Begin(new() { Id = id });
+        Array.ForEach(entities, entity => transaction.EnlistEntity(_region, entity, 1L));
+        return transaction;
+    }
+
+    private Props PropsOf(string id)
+    {
+        Action<string> pass = part =>
+        {
+            if (id == "bob" && part == _brokenPart)
+                throw new FormatException($"the {part} is broken");
+        };
+        pass("factory");
+        return Props.Create<Fragile>(id, pass);
+    }
+
+    private sealed class Fragile : TransactionalActor<long>
+    {
+        private readonly Action<string> _pass;
+
+        public Fragile(string id, Action<string> pass)
+            : base(0)
+        {
+            (PersistenceId, _pass) = (id, pass);
+            pass("constructor");
+        }
+
+        public override string PersistenceId { get; }
+
+        protected override IEnumerable<string> KeysOf(object operation) => ["sum"];
+
+        protected override Vote Check(long state, object operation, out string? reason)
+        {
+            reason = null;
+            return Vote.Yes;
+        }
+
+        protected override long Apply(long state, object operation)
+        {
+            _pass("replay");
+            return state + 1;
+        }
+    }
+
+    private sealed class ShardPerEntity() : HashCodeMessageExtractor(1)
+    {
+        public override string? EntityId(object message) => (message as ShardingEnvelope)?.EntityId;
+
+        public override string ShardId(string entityId, object? messageHint = null) => entityId;
+    }
+
+    private sealed class ErrorRecorder(ConcurrentQueue<string> errors) : UntypedActor
+    {
+        protected override void OnReceive(object message) => errors.Enqueue($"{((Error)message).Message}");
+    }
+
+    private sealed class SqlFailure(string? state) : DbException("The database has refused.")
+    {
+        public override string? SqlState => state;
+    }
+}
