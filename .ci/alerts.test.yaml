@@ -52,3 +52,13 @@ tests:
         eval_time: 2m
         exp_samples: [{ labels: '{alertname="ConsensusTransactionIsStuck"}', value: 1 }]
       - { expr: count(ALERTS), eval_time: 3m, exp_samples: [] }
+  - name: lasting refusals of transactions raise one alert, and a short peak none
+    interval: 1m
+    input_series:
+      - { series: 'akka_consensus_transactions_overloaded_total{group="default", instance="a"}', values: 0 50x9 50+60x10 }
+      - { series: 'akka_consensus_transactions_overloaded_total{group="default", instance="b"}', values: 0x10 0+60x10 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 7m, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+        exp_samples: [{ labels: '{alertname="ConsensusTransactionsAreRefused"}', value: 1 }]

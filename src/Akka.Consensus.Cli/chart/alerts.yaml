@@ -83,6 +83,13 @@ groups:
         annotations:
           summary: A transaction of the group {{ $labels.group }} has been unfinished for more than a minute.
           description: "`akka-consensus transactions` shows what it waits for."
+      - alert: ConsensusTransactionsAreRefused
+        expr: sum by (namespace, job, app_kubernetes_io_instance, group) (rate(akka_consensus_transactions_overloaded_total[2m])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Transactions of the group {{ $labels.group }} are refused, because they cannot finish within their timeouts.
+          description: The application's log names the limit, or the participant that is too busy.
       - alert: ConsensusCertificateExpires
         expr: akka_consensus_certificate_remaining_seconds < 14 * 24 * 3600
         labels: { severity: warning }
