@@ -5,11 +5,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Threads;
 
-/// <summary>A flood of transactions keeps their actors busy. Here one such actor can occupy all threads of its dispatcher.</summary>
+/// <summary>A flood of transactions keeps their actors busy. Here one busy actor is enough to stop a dispatcher of locks.</summary>
 public sealed class BusyTransactionsSpec : IAsyncLifetime
 {
-    private readonly TestCluster _cluster =
-        TestCluster.With("dispatcher.threads = 1, state-dispatcher.threads = 1, transaction-dispatcher.threads = 1", voters: 1);
+    private readonly TestCluster _cluster = TestCluster.With("dispatcher.threads = 1, state-dispatcher.threads = 1", voters: 1);
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
