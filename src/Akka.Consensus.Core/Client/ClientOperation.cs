@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.Client;
 /// <summary>The state of an operation, as the client sees it.</summary>
 internal enum OperationState
 {
-    /// <summary>Not sent: no session is open, or it is a command that waits for its turn.</summary>
+    /// <summary>Not sent: no session is open, or it waits for its turn.</summary>
     New,
 
     /// <summary>Sent, not answered.</summary>
@@ -59,6 +59,12 @@ internal sealed class ClientOperation(long id, Request body, TimeSpan? deadline,
 
     /// <summary>When a command for a state machine got its number.</summary>
     public TimeSpan AskedAt { get; set; }
+
+    /// <summary>Set while an acquire waits for its first answer, if a session was open at its call.</summary>
+    public QueuePace.Ticket? SessionTicket { get; set; }
+
+    /// <summary>Set while the caller waits in the lock's queue, or is on its way there behind others of this client.</summary>
+    public QueuePace.Ticket? LockTicket { get; set; }
 
     /// <summary>Whether the lock was lost before it was released.</summary>
     public bool IsLost { get; set; }

@@ -77,7 +77,11 @@ internal partial class LockClient
     private void SendRequests(TimeSpan now, Effects effects)
     {
         if (!_isClosing)
+        {
+            _operations.AskAcquires();
             _operations.AskCommands(now, effects);
+        }
+
         if (_operations.Requests.IsOverdue(now) || _session!.IsOverdue(now))
             _target = AnyNode;
         var to = RoleAddress.Proposer(_target);

@@ -28,7 +28,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public static readonly NodeId AnyNode = new("");
 
     // Requests are sent only while a session is open. No lock counts as held without one.
-    private readonly Operations _operations = new(secret, settings);
+    private readonly Operations _operations = new(secret, settings, backoff);
 
     // Sends only while there is no session, an operation needs one, and the client is not closing.
     private readonly SessionOpener _opener = new(self, secret, settings, firstAttempt);
@@ -79,7 +79,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public int UnansweredQueries => _queries.Count;
 
     /// <summary>Whether there is no session and nothing is pending. Ticks are not needed until the next call.</summary>
-    public bool IsIdle => _session is null && _operations.Count == 0 && _queries.Count == 0 && _dead.IsEmpty;
+    public bool IsIdle => _session is null && _operations is { Count: 0, HasRefusals: false } && _queries.Count == 0 && _dead.IsEmpty;
 
     /// <summary>
     /// Whether a request for this lock is undecided, or its release is unconfirmed. If not, a later request is never refused because of an
@@ -99,7 +99,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         if (terms.Within is { } within && within != Session)
             effects.Tell(new NotAcquired(operation, AcquireFailure.OwnerLost));
         else
-            Ask(new ClientOperation(operation, request, Support.Deadline.After(now, terms.Timeout),
+            Ask(now, new ClientOperation(operation, request, Support.Deadline.After(now, terms.Timeout),
                 Support.Deadline.After(now, terms.AnswerWithin))
             {
                 OwnerId = OwnerIdOf(request),
@@ -116,7 +116,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public void Revoke(TimeSpan now, long operation, Request request, TimeSpan timeout, Effects effects)
     {
         CheckDeadline(now, effects);
-        Ask(new ClientOperation(operation, request, Support.Deadline.After(now, timeout), answerBy: now), effects);
+        Ask(now, new ClientOperation(operation, request, Support.Deadline.After(now, timeout), answerBy: now), effects);
     }
 
     /// <summary>Applies a command to a state machine of the application, at most once.</summary>
@@ -128,7 +128,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public void Apply(TimeSpan now, long operation, ApplyCommand request, TimeSpan timeout, Effects effects)
     {
         CheckDeadline(now, effects);
-        Ask(new ClientOperation(operation, request, Support.Deadline.After(now, timeout), answerBy: now), effects);
+        Ask(now, new ClientOperation(operation, request, Support.Deadline.After(now, timeout), answerBy: now), effects);
     }
 
     /// <summary>
@@ -271,17 +271,18 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public void Tick(TimeSpan now, Effects effects)
     {
         CheckDeadline(now, effects);
+        _operations.ReportRefusals(effects);
         foreach (var late in _operations.TimedOut(now))
         {
             var isHeard = _session is { } session && now < session.SuspendedFrom;
             if (_session is null && _refusedFor is { } limit)
                 _operations.Abandon(late, AcquireFailure.TooManySessions, effects, limit);
             else if (isHeard && late.State == OperationState.Waiting)
-                _operations.Abandon(late, AcquireFailure.TimedOut, effects);
-            else if (isHeard && late is { Body: ApplyCommand, State: OperationState.New })
-                _operations.Abandon(late, AcquireFailure.Overloaded, effects);
+                _operations.TimeOut(now, late, AcquireFailure.TimedOut, effects);
+            else if (isHeard && late.State == OperationState.New)
+                _operations.TimeOut(now, late, AcquireFailure.Overloaded, effects);
             else
-                _operations.Abandon(late, backoff.IsRefused ? AcquireFailure.Overloaded : AcquireFailure.Unavailable, effects);
+                _operations.TimeOut(now, late, backoff.IsRefused ? AcquireFailure.Overloaded : AcquireFailure.Unavailable, effects);
         }
 
         _operations.Lose(_operations.PastMaxHold(now), LossReason.HeldTooLong, effects);
@@ -304,14 +305,16 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     /// <summary>Creates the keeper of a newly opened session.</summary>
     protected virtual SessionKeeper NewSessionKeeper(SessionId session, TimeSpan openSentAt) => new(session, openSentAt, settings);
 
-    private void Ask(ClientOperation asked, Effects effects)
+    private void Ask(TimeSpan now, ClientOperation asked, Effects effects)
     {
         if (_isClosing)
             effects.Tell(new NotAcquired(asked.Id, AcquireFailure.Closed));
-        else if (!_operations.TryAdd(asked))
+        else if (_operations.IsFull)
             effects.Tell(new NotAcquired(asked.Id, AcquireFailure.TooManyHere));
-        else if (_session is not null)
-            _operations.Ask(asked);
+        else if (_session is null)
+            _operations.Add(asked);
+        else
+            _operations.AddToSession(now, asked);
     }
 
     private void CheckDeadline(TimeSpan now, Effects effects)

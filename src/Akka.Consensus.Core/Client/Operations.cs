@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Client;
 /// <summary>
 /// The acquires of a client, each from the call to the release, and their requests in the current session. Not thread-safe.
 /// </summary>
-internal sealed class Operations(ClientSecret secret, ClientSettings settings)
+internal sealed class Operations(ClientSecret secret, ClientSettings settings, Backoff backoff)
 {
     private const int RetriesToGiveUp = 5;
 
@@ -18,6 +18,14 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     private readonly SortedDictionary<long, ClientOperation> _active = [];
     private readonly Dictionary<long, ClientOperation> _bySequence = [];
     private readonly CommandQueues _commands = new(settings);
+
+    // The acquires that wait for room among the requests in flight; empty without a session. They have no number yet, so releases pass
+    // them, and one that times out here costs the group nothing.
+    private readonly SortedDictionary<long, ClientOperation> _heldBack = [];
+    private readonly AcquireAdmission _admission = new();
+
+    // Reported with the next tick, so that a caller that retries immediately cannot spin. They count towards MaxOperations.
+    private readonly List<NotAcquired> _refused = [];
     private long _reminded;
     private SessionId _session;
 
@@ -26,8 +34,16 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
 
     public int Count => _all.Count;
 
+    /// <summary>Whether a refusal waits for <see cref="ReportRefusals"/>.</summary>
+    public bool HasRefusals => _refused.Count > 0;
+
+    /// <summary>Whether <see cref="ClientSettings.MaxOperations"/> is reached.</summary>
+    public bool IsFull => _all.Count + _refused.Count >= settings.MaxOperations;
+
     /// <summary>Whether any operation needs an operator's permission.</summary>
     public bool AreForOperators => _active.Values.Any(o => o.Body.IsForOperators);
+
+    private bool HasRoomInFlight => Requests.Count < backoff.InFlightLimit;
 
     private IEnumerable<ClientOperation> AllInOrder => _all.Values.OrderBy(o => o.Id);
 
@@ -49,17 +65,34 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// <inheritdoc cref="LockClient.HasUnfinished"/>
     public bool HasUnfinished(string name) => _active.Values.Any(o => o.State != OperationState.Held && o.Name == name);
 
-    /// <summary>Adds an operation.</summary>
-    /// <returns>False if <see cref="ClientSettings.MaxOperations"/> is reached.</returns>
-    public bool TryAdd(ClientOperation operation)
+    /// <summary>Adds an operation while a session is open, and requests it. Refuses an acquire that would time out.</summary>
+    public void AddToSession(TimeSpan now, ClientOperation operation)
     {
-        if (_all.Count >= settings.MaxOperations)
-            return false;
+        if (operation.Body is Acquire && _admission.Admit(now, operation, _heldBack.Count) is { } refusal)
+        {
+            _refused.Add(new NotAcquired(operation.Id, refusal));
+            return;
+        }
+
+        Add(operation);
+        Ask(operation);
+    }
+
+    /// <summary>Notifies the callers whose acquires were refused.</summary>
+    public void ReportRefusals(Effects effects)
+    {
+        foreach (var refusal in _refused)
+            effects.Tell(refusal);
+        _refused.Clear();
+    }
+
+    /// <summary>Adds an operation, and does not request it yet.</summary>
+    public void Add(ClientOperation operation)
+    {
         _all.Add(operation.Id, operation);
         _active.Add(operation.Id, operation);
         if (operation.Body is ApplyCommand)
             _commands.Add(operation);
-        return true;
     }
 
     /// <summary>A session was opened: sends the requests of all operations.</summary>
@@ -72,11 +105,11 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             Ask(operation);
     }
 
-    /// <summary>Requests the lock. A command for a state machine waits for <see cref="AskCommands"/>.</summary>
-    public void Ask(ClientOperation operation)
+    /// <summary>Requests the acquires that were held back, as far as there is room.</summary>
+    public void AskAcquires()
     {
-        if (operation.Body is not ApplyCommand)
-            Number(operation);
+        while (_heldBack.Count > 0 && HasRoomInFlight)
+            NumberNextAcquire();
     }
 
     /// <summary>
@@ -104,6 +137,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         Invariant.Require(operation.State != OperationState.New, "Only a request that was sent is released.");
         (operation.State, operation.IsLost) = (OperationState.Releasing, isLost);
         _active[operation.Id] = operation;
+        _admission.Leave(operation);
         Request(operation, new Release(operation.Name, operation.Sequence, operation.Token) { Note = note, IsLost = isLost });
     }
 
@@ -122,6 +156,13 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             Release(held, note: null, isLost: true);
     }
 
+    /// <summary>Abandons an operation whose timeout has expired.</summary>
+    public void TimeOut(TimeSpan now, ClientOperation operation, AcquireFailure reason, Effects effects)
+    {
+        _admission.TimedOut(now, operation);
+        Abandon(operation, reason, effects);
+    }
+
     /// <summary>
     /// Reports the failure to the caller at once. If the group still grants the lock, it is released when the answer arrives.
     /// </summary>
@@ -129,6 +170,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     {
         Invariant.Require(!operation.IsAbandoned, "A caller gets one failure for an operation.");
         Invariant.Require(operation.State is not (OperationState.Held or OperationState.Releasing), "A granted acquire does not fail.");
+        _admission.Leave(operation);
         var isAsked = operation.State != OperationState.New;
         effects.Tell(new NotAcquired(operation.Id, reason)
         {
@@ -166,7 +208,11 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     {
         var isFirst = Requests.Answer(answer.Sequence);
         if (_bySequence.TryGetValue(answer.Sequence, out var operation))
+        {
+            _admission.Answered(now, operation);
             ApplyAnswer(now, operation, answer.Answer, isClosing, effects);
+        }
+
         return isFirst;
     }
 
@@ -180,9 +226,12 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         Forget(operation);
     }
 
-    /// <summary>The session has ended. Held locks are lost. Operations that were not sent wait for the next session.</summary>
+    /// <summary>The session has ended. Held locks are lost, and its acquires fail. Unsent commands wait for the next session.</summary>
     public void End(Effects effects, string? by)
     {
+        // An acquire that was held back must not move to the next session, because its owner may lose a lock with this one.
+        while (_heldBack.Count > 0)
+            NumberNextAcquire();
         Requests = new RequestWindow(default, secret, settings);
         foreach (var operation in AllInOrder.Where(o => o.State != OperationState.New).ToList())
         {
@@ -224,6 +273,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
                 break;
             case Granted granted when operation.IsUndecided:
                 operation.Hold(now, granted.Token);
+                _admission.Granted(now, operation);
                 if (!operation.HasHoldLimit)
                     _active.Remove(operation.Id);
                 if (operation.IsAbandoned)
@@ -233,8 +283,10 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
                 break;
             case Queued queued when operation.State == OperationState.Asked:
                 operation.State = OperationState.Waiting;
-                if (!operation.IsAbandoned)
-                    effects.Tell(new AcquireQueued(operation.Id, queued.Position));
+                if (operation.IsAbandoned)
+                    break;
+                _admission.Queued(now, operation);
+                effects.Tell(new AcquireQueued(operation.Id, queued.Position));
                 break;
             case EndSessionAnswer end:
                 if (!operation.IsAbandoned)
@@ -306,8 +358,25 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         var losers = lost.Where(o => o.OwnerId > 0).Select(o => o.OwnerId).ToHashSet();
         if (losers.Count == 0)
             return;
-        foreach (var waiting in _active.Values.Where(o => o.IsUndecided && !o.IsAbandoned && losers.Contains(o.OwnerId)).ToList())
+        var pending = _active.Values.Where(o => (o.IsUndecided && !o.IsAbandoned) || _heldBack.ContainsKey(o.Id));
+        foreach (var waiting in pending.Where(o => losers.Contains(o.OwnerId)).ToList())
             Abandon(waiting, AcquireFailure.OwnerLost, effects);
+    }
+
+    /// <summary>Requests an operation, unless it must wait for <see cref="AskAcquires"/> or <see cref="AskCommands"/>.</summary>
+    private void Ask(ClientOperation operation)
+    {
+        if (operation.Body is Acquire && (_heldBack.Count > 0 || !HasRoomInFlight))
+            _heldBack.Add(operation.Id, operation);
+        else if (operation.Body is not ApplyCommand)
+            Number(operation);
+    }
+
+    private void NumberNextAcquire()
+    {
+        var (id, acquire) = _heldBack.First();
+        _heldBack.Remove(id);
+        Number(acquire);
     }
 
     private void Number(ClientOperation operation)
@@ -330,6 +399,8 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         if (_all.Remove(operation.Id) && operation.Body is ApplyCommand)
             _commands.Remove(operation);
         _active.Remove(operation.Id);
+        _heldBack.Remove(operation.Id);
+        _admission.Leave(operation);
         foreach (var sequence in operation.Requests)
             _bySequence.Remove(sequence);
     }

@@ -16,7 +16,7 @@ internal enum AcquireFailure
     /// <summary>The group did not answer until the timeout.</summary>
     Unavailable,
 
-    /// <summary>The group was overloaded until the timeout.</summary>
+    /// <summary>The group was overloaded until the timeout, or would have been: see <see cref="AcquireAdmission"/>.</summary>
     Overloaded,
 
     /// <summary>
@@ -61,6 +61,9 @@ internal enum AcquireFailure
 
     /// <summary>The owner has lost another lock, so it gets no further ones.</summary>
     OwnerLost,
+
+    /// <summary>Other waiters of this client would have had the lock until the timeout: see <see cref="AcquireAdmission"/>.</summary>
+    QueueTooLong,
 }
 
 /// <summary>Why a lock was lost.</summary>

@@ -8,7 +8,8 @@ namespace Akka.Consensus.Locks;
 internal static class AcquireFailures
 {
     /// <summary>Whether the only reason is that another owner holds the lock.</summary>
-    public static bool IsHeldByAnother(NotAcquired failure) => failure.Reason is AcquireFailure.Denied or AcquireFailure.TimedOut;
+    public static bool IsHeldByAnother(NotAcquired failure) =>
+        failure.Reason is AcquireFailure.Denied or AcquireFailure.TimedOut or AcquireFailure.QueueTooLong;
 
     public static Exception Of(NotAcquired failure, string name, TimeSpan? timeout, int maxOperations,
         CancellationToken cancellationToken) =>
@@ -18,6 +19,9 @@ internal static class AcquireFailures
                 $"'{name}' was not acquired. The cluster did not respond, or has no quorum."),
             AcquireFailure.Overloaded => new ConsensusUnavailableException(
                 $"'{name}' was not acquired, because the cluster is overloaded. Use a longer timeout, or fewer concurrent clients."),
+            AcquireFailure.QueueTooLong => new TimeoutException(
+                $"'{name}' was not requested, because more callers of this process wait for it than can get it within the timeout. "
+                + "Use a longer timeout, or acquire this lock less often."),
             AcquireFailure.NotPermitted => new UnauthorizedAccessException(
                 $"'{name}' was refused, because that lock removes a member of an Akka cluster. Use akka-consensus cluster down, "
                 + "with the operator secret."),

@@ -64,7 +64,7 @@ internal static class AcquireMeasurement
         AcquireFailure.Denied => "denied",
         AcquireFailure.TimedOut => "timed_out",
         AcquireFailure.Unavailable => "unavailable",
-        AcquireFailure.Overloaded => "overloaded",
+        AcquireFailure.Overloaded or AcquireFailure.QueueTooLong => "overloaded",
         AcquireFailure.TooManyHere or AcquireFailure.TooManyInGroup or AcquireFailure.TooManyReentries => "too_many",
         AcquireFailure.Cancelled => "cancelled",
         AcquireFailure.SessionLost => "session_lost",

@@ -13,19 +13,11 @@ internal sealed class ReplicatedLock(Acquire request, LockOptions options, Sessi
 
     public ClientRuntime Runtime => client.Runtime;
 
-    public async Task<LockHandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);
-        return result.Handle ?? throw AcquireFailures.Of(result.Failure!, Name, timeout, client.MaxOperations, cancellationToken);
-    }
+    public Task<LockHandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        DecideAsync(timeout, mayBeNull: false, cancellationToken).Unwrap()!;
 
-    public async Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default)
-    {
-        var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);
-        if (result.Failure is { } failure && !AcquireFailures.IsHeldByAnother(failure))
-            throw AcquireFailures.Of(failure, Name, timeout, client.MaxOperations, cancellationToken);
-        return result.Handle;
-    }
+    public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
+        DecideAsync(timeout, mayBeNull: true, cancellationToken).Unwrap();
 
     /// <summary>The same lock, for a caller that waits by design.</summary>
     public ReplicatedLock AsStandby() => new(request, options with { IsStandby = true }, client);
@@ -34,4 +26,14 @@ internal sealed class ReplicatedLock(Acquire request, LockOptions options, Sessi
     internal Task<AcquireResult> AskAsync(TimeSpan? timeout, Action<int>? queued, CancellationToken cancellationToken) =>
         client.AcquireAsync(request with { Waits = timeout != TimeSpan.Zero }, options, Durations.Wait(timeout, nameof(timeout)), queued,
             cancellationToken);
+
+    /// <summary>Returns a failure as a faulted task. To throw it would make a refusal nearly as expensive as an acquire.</summary>
+    private async Task<Task<LockHandle?>> DecideAsync(TimeSpan? timeout, bool mayBeNull, CancellationToken cancellationToken)
+    {
+        var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);
+        if (result.Failure is not { } failure || (mayBeNull && AcquireFailures.IsHeldByAnother(failure)))
+            return Task.FromResult(result.Handle);
+        var reason = AcquireFailures.Of(failure, Name, timeout, client.MaxOperations, cancellationToken);
+        return reason is OperationCanceledException ? throw reason : Task.FromException<LockHandle?>(reason);
+    }
 }

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Locks;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Locks;
@@ -46,6 +48,15 @@ public sealed class OverloadSpec(BusyLeader queue) : IClassFixture<BusyLeader>
         await using var third = await locks.Get("third").AcquireAsync(Patience);
     }
 
+    [Fact(DisplayName = "An acquire that would time out in a lock's queue should fail as it would have at its timeout")]
+    public void An_early_failure_should_look_like_a_timeout()
+    {
+        var early = new NotAcquired(1, AcquireFailure.QueueTooLong);
+
+        Assert.True(AcquireFailures.IsHeldByAnother(early));
+        Assert.IsType<TimeoutException>(AcquireFailures.Of(early, "hot", Patience, maxOperations: 1, CancellationToken.None));
+    }
+
     [Fact(DisplayName = "Calls beyond the process's limits should be refused, even before any has reached the client actor")]
     public async Task More_calls_than_a_process_may_have_should_be_refused()
     {
@@ -54,7 +65,10 @@ public sealed class OverloadSpec(BusyLeader queue) : IClassFixture<BusyLeader>
         var acquires = Enumerable.Range(0, 2).Select(i => nobody.Get($"{i}").AcquireAsync(cancellationToken: cancel.Token)).ToList();
         var questions = Enumerable.Range(0, 2).Select(_ => nobody.GetStatusAsync(Patience, cancel.Token)).ToList();
 
-        await Assert.ThrowsAsync<ConsensusOverloadedException>(() => nobody.Get("x").AcquireAsync(Patience));
+        var refused = nobody.Get("x").AcquireAsync(Patience);
+
+        // To throw it would make a refusal too expensive for a flood.
+        Assert.Null(Assert.IsType<ConsensusOverloadedException>(refused.Exception?.InnerException).StackTrace);
         var refusal = await Assert.ThrowsAsync<ConsensusOverloadedException>(() => nobody.GetStatusAsync(Patience));
         Assert.Contains("max-queries", refusal.Message, StringComparison.Ordinal);
 

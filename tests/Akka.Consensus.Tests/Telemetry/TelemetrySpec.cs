@@ -126,6 +126,7 @@ public sealed class TelemetrySpec
     [InlineData(nameof(AcquireFailure.Deadlock), "deadlock")]
     [InlineData(nameof(AcquireFailure.TimedOut), "timed_out")]
     [InlineData(nameof(AcquireFailure.Unavailable), "unavailable")]
+    [InlineData(nameof(AcquireFailure.QueueTooLong), "overloaded")]
     [InlineData(nameof(AcquireFailure.TooManyHere), "too_many")]
     [InlineData(nameof(AcquireFailure.SessionLost), "session_lost")]
     [InlineData(nameof(AcquireFailure.Mismatch), "refused")]

@@ -1,0 +1,213 @@
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.Client;
+
+/// <summary>
+/// Acquires arrive at a fixed rate, and are released immediately. The group answers once in a round, which limits the rate: to one grant of
+/// a hot lock, or to the requests that may be in flight.
+/// </summary>
+public sealed class LockOverloadSpec
+{
+    private const int RoundsPerSecond = 20;
+    private const int Timeout = 5 * RoundsPerSecond;
+    private const int InFlight = 24;
+
+    private static readonly ClientSettings Settings = new() { MaxUnanswered = InFlight };
+    private static readonly SessionId Session = new(7);
+    private static readonly RoleAddress Node = RoleAddress.Learner(new NodeId("n1"));
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1.0 / RoundsPerSecond);
+
+    private readonly LockClient _client = new(new ClientId("c"), default, Settings, new Backoff(Settings, seed: 1));
+    private readonly LockTable _table = new(TableLimits.Standard);
+    private readonly Effects _effects = new();
+    private readonly List<IMessage> _sent = [];
+    private readonly HashSet<long> _applied = [];
+    private readonly List<int> _calledAt = [];
+    private readonly List<(AcquireFailure? Failure, int Rounds)> _ends = [];
+    private readonly Dictionary<long, AcquireFailure> _failures = [];
+    private readonly List<long> _held = [];
+    private int _round;
+    private long _index;
+    private bool _isHot;
+
+    private TimeSpan Now => _round * Round;
+
+    // A pair takes two requests.
+    private int Capacity => _isHot ? 1 : InFlight / 2;
+
+    [Theory(DisplayName = "Under lasting overload the capacity should be used, and the other calls be refused within a tick")]
+    [InlineData(true, 3)]
+    [InlineData(true, 10)]
+    [InlineData(false, 3)]
+    [InlineData(false, 10)]
+    public void Overload_should_keep_the_rate(bool isHot, int times)
+    {
+        _isHot = isHot;
+        Run(4 * Timeout, times * Capacity);
+        _ends.Clear();
+
+        Run(4 * Timeout, times * Capacity);
+
+        Assert.InRange(_ends.Count(end => end.Failure is null), 0.9 * 4 * Timeout * Capacity, double.MaxValue);
+        var refusal = isHot ? AcquireFailure.QueueTooLong : AcquireFailure.Overloaded;
+        Assert.InRange(_ends.Count(end => end == (refusal, 1)), 0.95 * _ends.Count(end => end.Failure is not null), double.MaxValue);
+    }
+
+    [Theory(DisplayName = "A burst that needs most of its timeout should succeed, also after an overload")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_burst_should_wait(bool isHot)
+    {
+        _isHot = isHot;
+        Run(4 * Timeout, 3 * Capacity);
+        Run(3 * Timeout, arrivals: 0);
+        _ends.Clear();
+
+        Run(1, Capacity * Timeout * 9 / 10);
+        Run(Timeout, arrivals: 0);
+
+        Assert.Equal(Capacity * Timeout * 9 / 10, _ends.Count(end => end.Failure is null));
+    }
+
+    [Fact(DisplayName = "No call should be refused because a holder keeps the lock for longer than the timeout")]
+    public void A_stall_should_refuse_nothing()
+    {
+        _isHot = true;
+        Run(2, arrivals: 1);
+
+        Run(2 * Timeout, arrivals: 1, releases: false);
+        Run(2 * Timeout, arrivals: 1);
+
+        Assert.Contains(_ends, end => end.Failure == AcquireFailure.TimedOut);
+        Assert.DoesNotContain(_ends, end => end.Failure == AcquireFailure.QueueTooLong);
+    }
+
+    [Theory(DisplayName = "An acquire without a timeout, or of an owner that holds a lock, should wait in an overloaded queue")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Some_acquires_should_never_be_refused(bool holdsLock)
+    {
+        _isHot = true;
+        Run(2 * Timeout, arrivals: 10);
+        _ends.Clear();
+
+        Call(holdsLock ? new AcquireTerms { Timeout = Timeout * Round / 2, Within = Session } : default);
+        Run(2, arrivals: 0);
+
+        Assert.DoesNotContain(_ends, end => end.Failure == AcquireFailure.QueueTooLong);
+    }
+
+    [Fact(DisplayName = "An acquire that is given up before it has left should never be sent")]
+    public void An_unsent_acquire_should_be_dropped()
+    {
+        Run(1, arrivals: 3 * InFlight);
+        _client.Cancel(Now, 2 * InFlight, _effects);
+
+        Run(Timeout, arrivals: 0);
+
+        Assert.Equal(2 * (3 * InFlight - 1), _applied.Count);
+        Assert.Equal(0, _client.Operations);
+    }
+
+    [Theory(DisplayName = "An acquire that waits to be sent should fail when its owner loses a lock")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_unsent_acquire_should_end_with_its_owner(bool withSession)
+    {
+        Call(new AcquireTerms { MaxHold = 3 * Round }, owner: 1);
+        Run(2, arrivals: 0, releases: false);
+        Run(1, arrivals: 10 * InFlight, releases: false);
+        Call(default, owner: 1);
+
+        if (withSession)
+            _client.EndSession(_effects);
+        Run(2, arrivals: 0, releases: false);
+
+        Assert.Equal(withSession ? AcquireFailure.SessionLost : AcquireFailure.OwnerLost, _failures[_calledAt.Count - 1]);
+    }
+
+    private void Run(int rounds, int arrivals, bool releases = true)
+    {
+        for (var i = 0; i < rounds; i++)
+        {
+            for (var call = 0; call < arrivals; call++)
+                Call(new AcquireTerms { Timeout = Timeout * Round });
+            if (releases)
+            {
+                _held.ForEach(operation => _client.Release(Now, operation, note: null, _effects));
+                _held.Clear();
+            }
+
+            _client.Flush(Now, _effects);
+            TakeEffects();
+            _round++;
+            _sent.ForEach(Answer);
+            _sent.Clear();
+            _client.Tick(Now, _effects);
+            TakeEffects();
+        }
+    }
+
+    private void Call(AcquireTerms terms, long owner = 0)
+    {
+        var request = new Acquire(_isHot ? "hot" : $"{_calledAt.Count}", Waits: true) { OwnerId = owner };
+        _client.Acquire(Now, _calledAt.Count, request, terms, _effects);
+        _calledAt.Add(_round);
+    }
+
+    private void TakeEffects()
+    {
+        foreach (var effect in _effects.Items)
+        {
+            if (effect.Kind != EffectKind.Tell)
+                _sent.Add(effect.Message!);
+            else if (effect.Outcome is NotAcquired failed)
+                Fail(failed);
+            else if (effect.Outcome is Acquired acquired)
+                Hold(acquired.Operation);
+        }
+
+        _effects.Clear();
+    }
+
+    private void Fail(NotAcquired failed)
+    {
+        _failures.Add(failed.Operation, failed.Reason);
+        _ends.Add((failed.Reason, _round - _calledAt[(int)failed.Operation]));
+    }
+
+    private void Hold(long operation)
+    {
+        _held.Add(operation);
+        _ends.Add((null, _round - _calledAt[(int)operation]));
+    }
+
+    private void Answer(IMessage message)
+    {
+        if (message is KeepAlive alive)
+            _client.Receive(Now, Node, new KeepAliveAnswer(Session, alive.Number), _effects);
+        foreach (var command in (message as ClientCommands)?.Commands ?? [])
+        {
+            if (command is OpenSession open)
+                _client.Receive(Now, Node, new SessionOpened(Session, open.Nonce), _effects);
+            else if (command is SessionRequest request && _applied.Add(request.Sequence))
+                _client.Receive(Now, Node, new SessionAnswers([.. Apply(request)]), _effects);
+        }
+    }
+
+    private IEnumerable<SessionAnswer> Apply(SessionRequest request)
+    {
+        var index = new LogIndex(++_index);
+        yield return new SessionAnswer(Session, request.Sequence, request.Body switch
+        {
+            Acquire acquire => _table.Acquire(index, new RequestId(Session, request.Sequence), acquire, _ => "c"),
+            Release release => _table.Release(index, Session, release),
+            var cancel => _table.Cancel(index, Session, (CancelAcquire)cancel),
+        });
+        foreach (var notice in _table.TakeNotices())
+            yield return new SessionAnswer(Session, notice.Owner.Sequence, notice.Answer);
+    }
+}
