@@ -59,6 +59,26 @@ internal sealed class DormantAccount(string number) : Account(number)
         (_hasVoted && message is not IJournalResponse) || base.AroundReceive(receive, message);
 }
 
+/// <summary>The names of accounts that cannot start, such as a mistyped request might contain.</summary>
+internal static class BrokenAccount
+{
+    private const string Prefix = "broken-";
+    private const string UnknownPrefix = Prefix + "unknown-";
+
+    /// <summary>The factory of the entities throws for it.</summary>
+    public static string Unknown(int number) => $"{UnknownPrefix}{number}";
+
+    /// <summary>Its recovery fails.</summary>
+    public static string Unrecoverable(int number) => $"{Prefix}unrecoverable-{number}";
+
+    public static bool IsName(string account) => account.StartsWith(Prefix, StringComparison.Ordinal);
+
+    // PostgreSQL refuses the character NUL.
+    public static Props PropsOf(string account) => account.StartsWith(UnknownPrefix, StringComparison.Ordinal)
+        ? throw new FormatException($"'{account}' is not the number of an account.")
+        : Props.Create<Account>($"{account}\0");
+}
+
 /// <summary>Reads an account's journal without waking the entity. It stops before it could ask for a decision, or write.</summary>
 internal sealed class AccountReader(string number, TaskCompletionSource<Statement> result) : Account(number)
 {

@@ -26,8 +26,10 @@ internal sealed class Bank(ActorSystem system)
     /// <summary>The account that is a singleton.</summary>
     public const string Treasury = "treasury";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-    private static readonly string Connection = $"Host={Environment.CurrentDirectory};Username=postgres";
+    /// <summary>The timeout of a call.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    private static readonly string Connection = ConnectionTo(Environment.CurrentDirectory);
 
     private readonly IActorRef _region = ActorRegistry.For(system).Get<Account>();
     private Task _background = Task.CompletedTask;
@@ -40,6 +42,11 @@ internal sealed class Bank(ActorSystem system)
         ExecuteWithId,
     }
 
+    private bool IsUp => Cluster.Cluster.Get(system).SelfMember.Status == Cluster.MemberStatus.Up;
+
+    /// <summary>The connection string for the database of a run's folder.</summary>
+    public static string ConnectionTo(string folder) => $"Host={folder};Username=postgres";
+
     public static void AddTo(AkkaConfigurationBuilder akka)
     {
         var database = $"provider-name = PostgreSQL, connection-string = \"{Connection}\"";
@@ -48,6 +55,10 @@ internal sealed class Bank(ActorSystem system)
             akka.persistence {
               journal { plugin = "akka.persistence.journal.sql", sql { {{database}}, replay-filter.mode = off } }
               snapshot-store { plugin = "akka.persistence.snapshot-store.sql", sql { {{database}} } }
+
+              # By default, an open circuit breaker would use up the time for a recovery.
+              journal.sql.circuit-breaker.reset-timeout = 2s
+              snapshot-store.sql.circuit-breaker.reset-timeout = 2s
             }
             """, HoconAddMode.Prepend)
             .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
@@ -97,8 +108,26 @@ internal sealed class Bank(ActorSystem system)
             }
         }));
 
-    private static Props PropsOf(string id) =>
-        id.StartsWith(DormantAccount.Prefix, StringComparison.Ordinal) ? Props.Create<DormantAccount>(id) : Props.Create<Account>(id);
+    /// <summary>Transfers from the other accounts to one that cannot start. The last call begins before <paramref name="until"/>.</summary>
+    public void TransferToBroken(string account, double until)
+    {
+        _background = Task.WhenAll(_background, TransferAsync());
+
+        async Task TransferAsync()
+        {
+            for (; Record.Now < until; await Task.Delay(TimeSpan.FromSeconds(2)))
+            {
+                var protocol = Random.Shared.Next(2) == 0 ? CommitProtocol.TwoPhase : CommitProtocol.PaxosCommit;
+                var transfer = Transfer.Between($"{Random.Shared.Next(1, Accounts)}", account, amount: 1);
+                if (IsUp)
+                    await SubmitAsync(protocol, transfer, Random.Shared.GetItems(Enum.GetValues<Submission>(), 1)[0]);
+            }
+        }
+    }
+
+    private static Props PropsOf(string id) => BrokenAccount.IsName(id) ? BrokenAccount.PropsOf(id)
+        : id.StartsWith(DormantAccount.Prefix, StringComparison.Ordinal) ? Props.Create<DormantAccount>(id)
+        : Props.Create<Account>(id);
 
     private async Task<Statement[]> ReadDormantAsync()
     {
@@ -117,7 +146,7 @@ internal sealed class Bank(ActorSystem system)
     {
         for (; !_isClosed; await Task.Delay(pause))
         {
-            if (Cluster.Cluster.Get(system).SelfMember.Status == Cluster.MemberStatus.Up)
+            if (IsUp)
                 await transfer();
         }
     }
@@ -163,7 +192,8 @@ internal sealed class Bank(ActorSystem system)
             var name = outcome switch
             {
                 Aborted { Kind: AbortKind.Conflict } when how != Submission.Commit => "a conflict",
-                Aborted { Kind: AbortKind.Failed } failed => $"a failure ({failed.Reason})",
+                Aborted { Kind: AbortKind.Failed } failed when !requested.Writes.Any(BrokenAccount.IsName) =>
+                    $"a failure ({failed.Reason})",
                 Aborted { Kind: AbortKind.Overloaded } => Transferred.NotRun,
                 _ => outcome.GetType().Name,
             };

@@ -92,6 +92,9 @@ internal sealed class Member(Layout layout, int index)
                 case ["open", var protocol]:
                     bank!.Open(Enum.Parse<CommitProtocol>(protocol));
                     break;
+                case ["broken", var account, var until]:
+                    bank!.TransferToBroken(account, double.Parse(until, CultureInfo.InvariantCulture));
+                    break;
                 case ["audit", .. var scope]:
                     _ = bank!.AuditAsync(withDormant: scope is ["all"]);
                     break;

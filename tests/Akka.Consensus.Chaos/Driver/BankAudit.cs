@@ -22,6 +22,18 @@ internal static class BankAudit
         await CheckAsync(run);
     }
 
+    /// <summary>A transfer that begins after the end of the faults must commit within the time for a recovery.</summary>
+    public static async Task CheckCommitsResumeAsync(Run run, double since)
+    {
+        var end = since + Run.RecoveryLimit;
+        while (!HasResumed() && Record.Now < end)
+            await Faults.Seconds(0.5);
+        if (!HasResumed())
+            run.Report($"After {Run.RecoveryLimit} s: No new transfer has committed.");
+
+        bool HasResumed() => TransfersOf(run).Exists(t => t.Outcome == nameof(Committed) && t.BegunAt > since && t.At < end);
+    }
+
     public static async Task MeasureAsync(Run run)
     {
         const double Seconds = 8;
@@ -98,6 +110,8 @@ internal static class BankAudit
             yield return "No transfer of the singleton was committed.";
         if (!transfers.Exists(transfer => transfer.Outcome == Transferred.Cancelled))
             yield return "No call was cancelled.";
+        foreach (var call in history.Where(call => call.IsCommitted == true && call.Writes.Any(BrokenAccount.IsName)))
+            yield return $"Transfer {call.Id} has committed, although one of its accounts cannot start.";
         string[] expected = [nameof(Committed), nameof(Aborted), Transferred.Cancelled, Transferred.NotRun];
         foreach (var wrong in transfers.Where(transfer => !expected.Contains(transfer.Outcome)))
             yield return $"Call {wrong.Call} was reported as {wrong.Outcome}.";

@@ -1,3 +1,6 @@
+using Akka.Consensus.Chaos.Application;
+using Npgsql;
+
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>PostgreSQL on a Unix socket in the run's folder. A member that is cut off from the others can still write to it.</summary>
@@ -10,6 +13,18 @@ internal sealed class Database : IDisposable
         _folder = folder;
         Execute("initdb -D postgres -U postgres -A trust --no-sync");
         Execute($"pg_ctl start -D postgres -l postgres.log -o \"-k {folder} -h '' -N 300\"");
+    }
+
+    /// <summary>Makes all writes to the journal wait, and optionally its reads too, until a task completes.</summary>
+    public async Task StallAsync(bool withReads, Task until)
+    {
+        // The lock itself waits for the open write of a paused member.
+        await using var connection = new NpgsqlConnection($"{Bank.ConnectionTo(_folder)};Pooling=false;Command Timeout=0");
+        await connection.OpenAsync();
+        await using var stall = await connection.BeginTransactionAsync();
+        await using var command = new NpgsqlCommand($"LOCK TABLE journal IN {(withReads ? "ACCESS " : "")}EXCLUSIVE MODE", connection);
+        await command.ExecuteNonQueryAsync();
+        await until;
     }
 
     public void Dispose() => Execute("pg_ctl stop -D postgres -m immediate");

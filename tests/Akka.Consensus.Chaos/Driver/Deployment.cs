@@ -10,7 +10,6 @@ internal sealed class Deployment : IAsyncDisposable
     private readonly PeriodicTimer _timer = new(TimeSpan.FromMilliseconds(50));
     private readonly Task _supervisor;
     private readonly int[] _holds;
-    private readonly Database? _database;
     private readonly string _folder;
 
     public Deployment(Layout layout, string folder)
@@ -18,7 +17,7 @@ internal sealed class Deployment : IAsyncDisposable
         (Layout, Network, _holds) = (layout, new Network(layout.Count), new int[layout.Count]);
         _folder = folder;
         Witnesses = new Witnesses(layout, Network, folder);
-        _database = layout.HasBank ? new Database(folder) : null;
+        Database = layout.HasBank ? new Database(folder) : null;
         if (layout.HasStandaloneVoters)
             StandaloneVoters.Prepare(folder);
         foreach (var member in Members)
@@ -32,6 +31,9 @@ internal sealed class Deployment : IAsyncDisposable
     public Network Network { get; }
 
     public Witnesses Witnesses { get; }
+
+    /// <summary>Null without a bank.</summary>
+    public Database? Database { get; }
 
     public IEnumerable<int> Members => Enumerable.Range(0, Layout.Count);
 
@@ -72,7 +74,7 @@ internal sealed class Deployment : IAsyncDisposable
             process.Dispose();
         }
 
-        _database?.Dispose();
+        Database?.Dispose();
         Network.Dispose();
     }
 

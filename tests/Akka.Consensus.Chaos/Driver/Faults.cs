@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Akka.Consensus.Chaos.Application;
 
 namespace Akka.Consensus.Chaos.Driver;
 
@@ -138,6 +139,21 @@ internal sealed class Faults(Deployment deployment)
         Limit("unlimited");
 
         void Limit(string size) => Network.Shell($"prlimit --pid={id} --fsize={size}: 2> /dev/null || [ ! -e /proc/{id}/cwd ]");
+    }
+
+    public Task StallDatabaseAsync(double seconds, bool withReads)
+    {
+        Begin($"Stall of the bank's {(withReads ? "reads and " : "")}writes for {seconds:0} s", [.. deployment.Members]);
+        return deployment.Database!.StallAsync(withReads, Seconds(seconds));
+    }
+
+    /// <summary>The fault ends with the timeout of the last transfer that names the account.</summary>
+    public Task TransferToBrokenAsync(string account, double seconds)
+    {
+        Begin($"Transfers to {account}, which cannot start, for {seconds:0} s", [.. deployment.Members]);
+        foreach (var member in deployment.Members)
+            deployment[member].Command($"broken {account} {Record.Now + seconds}");
+        return Seconds(seconds + Bank.Patience.TotalSeconds);
     }
 
     public void Quarantine(int member, int by)

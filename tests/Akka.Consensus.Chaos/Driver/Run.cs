@@ -5,7 +5,7 @@ namespace Akka.Consensus.Chaos.Driver;
 /// <summary>One cluster from its start to its end. The members' logs are kept if there is a violation.</summary>
 internal sealed class Run : IAsyncDisposable
 {
-    private const double RecoveryLimit = 30;
+    public const double RecoveryLimit = 30;
 
     // Longer than the limit, to tell a slow recovery from none, and because plain Akka needs more time.
     private const double Patience = 90;

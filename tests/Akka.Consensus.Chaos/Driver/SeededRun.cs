@@ -1,3 +1,5 @@
+using Akka.Consensus.Chaos.Application;
+
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>Rounds of two or three overlapping faults. A seed fixes the faults and their times, but not how the processes react.</summary>
@@ -6,6 +8,8 @@ internal static class SeededRun
     private const double LatestStart = 8;
     private const double Shortest = 3;
     private const double Longest = 30;
+    private const double ShortestStall = 10;
+    private const double LongestStall = 40;
     private const double FastestSync = 0.3;
     private const double SlowestSync = 3;
 
@@ -20,17 +24,21 @@ internal static class SeededRun
             : seed % 3 == 0 ? new Layout(Learners: 3)
             : new Layout(Learners: 1, Clients: 1) { HasBank = seed % 2 == 0 || seed % 7 == 0 };
         var layout = members with { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15, ProvesExits = seed % 4 != 0 };
-        var (random, witnesses) = (new Random(seed), new Random(~seed));
+        var (random, witnesses, bank) = (new Random(seed), new Random(~seed), new Random(seed ^ int.MaxValue));
         Deployment.Say($"seed {seed}: {layout}");
         await using var run = new Run(layout);
         await run.StartAsync();
-        for (var end = Record.Now + seconds; run.HasPassed && Record.Now < end;)
+        for (var (end, round) = (Record.Now + seconds, 0); run.HasPassed && Record.Now < end; round++)
         {
             var oldest = run.Deployment.Oldest;
             var killing = layout.ProvesExits ? KillWitnessAsync(run, witnesses) : Task.CompletedTask;
+            var ofBank = layout.HasBank ? InjectIntoBankAsync(run, isStall: int.IsOddInteger(seed ^ round), bank) : Task.CompletedTask;
             await Task.WhenAll(Enumerable.Range(0, random.Next(2, 4)).Select(_ => InjectAsync(run, oldest, new Random(random.Next()))));
-            await killing;
+            await Task.WhenAll(killing, ofBank);
+            var endedAt = Record.Now;
             await run.RecoverAsync();
+            if (layout.HasBank)
+                await BankAudit.CheckCommitsResumeAsync(run, endedAt);
         }
 
         if (layout.HasBank)
@@ -48,6 +56,21 @@ internal static class SeededRun
         var member = replicas[random.Next(replicas.Count)];
         Deployment.Say($"Kill: the witness of member {member}");
         run.Deployment.Witnesses.Kill(member);
+    }
+
+    /// <summary>The two faults take turns, so that two rounds have both.</summary>
+    private static async Task InjectIntoBankAsync(Run run, bool isStall, Random random)
+    {
+        var (isVariant, length, number) = (random.Next(2) == 0, random.NextDouble(), random.Next());
+        await Faults.Seconds(LatestStart * random.NextDouble());
+        if (isStall)
+        {
+            await run.Faults.StallDatabaseAsync(ShortestStall + (LongestStall - ShortestStall) * length, withReads: isVariant);
+            return;
+        }
+
+        var account = isVariant ? BrokenAccount.Unknown(number) : BrokenAccount.Unrecoverable(number);
+        await run.Faults.TransferToBrokenAsync(account, Shortest + (Longest - Shortest) * length);
     }
 
     private static async Task InjectAsync(Run run, int oldest, Random random)
