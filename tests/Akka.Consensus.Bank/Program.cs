@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text.Json;
 using Akka.Consensus.Bank.Driver;
 using Akka.Consensus.Bank.Members;
@@ -36,19 +37,47 @@ root.SetAction(async (parsed, stop) =>
         deployments.ForEach(deployment => deployment.Dispose());
     }
 });
+
+var loads = Choice("--rows", "What is called. 'locks' and 'transactions' stand for two rows each.", [.. OpenLoad.Rows.Keys],
+    "locks", "transactions");
+var times = new Option<int[]>("--times")
+{
+    Description = "The arrival rates, as multiples of the capacity.",
+    AllowMultipleArgumentsPerToken = true,
+    DefaultValueFactory = _ => [1, 3, 10],
+};
+times.Validators.Add(RequirePositive);
+var settle = Positive("--settle", "Seconds of overload before it is measured.", 13);
+var window = Positive("--length", "Seconds that the capacity and each rate are measured.", 3);
+var overload = new Command("overload", "Locks and transactions that arrive at a fixed rate, whatever the answers.")
+{
+    loads, times, settle, window, hocon, npgsql,
+};
+overload.SetAction(async (parsed, stop) =>
+{
+    var given = parsed.GetRequiredValue(loads);
+    var chosen = OpenLoad.Rows.Keys.Where(row => given.Contains(row) || given.Contains(row.Split('/')[0]));
+    using var deployment = new Deployment("paxos", stop);
+    await deployment.StartAsync(parsed.GetRequiredValue(hocon), parsed.GetRequiredValue(npgsql));
+    var run = new Overload(deployment, parsed.GetRequiredValue(times), parsed.GetValue(settle), parsed.GetValue(window));
+    return await run.RunAsync(chosen) ? 0 : 1;
+});
+root.Add(overload);
 return await root.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(30) });
 
-static Option<string[]> Choice(string name, string description, string[] all) =>
+static Option<string[]> Choice(string name, string description, string[] all, params string[] groups) =>
     new Option<string[]>(name) { Description = description, AllowMultipleArgumentsPerToken = true, DefaultValueFactory = _ => all }
-        .AcceptOnlyFromAmong(all);
+        .AcceptOnlyFromAmong([.. all, .. groups]);
 
 static Option<int> Positive(string name, string description, int byDefault)
 {
     var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => byDefault };
-    option.Validators.Add(given =>
-    {
-        if (given.Tokens is [var token] && int.TryParse(token.Value, out var seconds) && seconds < 1)
-            given.AddError($"{name} must be at least 1.");
-    });
+    option.Validators.Add(RequirePositive);
     return option;
+}
+
+static void RequirePositive(OptionResult given)
+{
+    if (given.Tokens.Any(token => int.TryParse(token.Value, out var number) && number < 1))
+        given.AddError($"{given.Option.Name} must be at least 1.");
 }

@@ -45,6 +45,11 @@ internal sealed class Deployment(string system, CancellationToken stop) : IDispo
 
     public Task<LoadResult> LoadAsync(string row, double seconds) => AskAsync<LoadResult>(_members[0], $"load {row} {seconds}", seconds);
 
+    public Task<int> CapacityAsync(string row, int seconds) => AskAsync<int>(_members[0], $"capacity {row} {seconds}", seconds);
+
+    public Task<OpenLoadResult> ArrivalsAsync(string row, int rate, int settle, int length) =>
+        AskAsync<OpenLoadResult>(_members[0], $"arrivals {row} {rate} {settle} {length}", settle + length);
+
     public Task<long> SumAsync() => AskAsync<long>(_members[0], "sum");
 
     public async Task<Usage> UsageAsync() => new(

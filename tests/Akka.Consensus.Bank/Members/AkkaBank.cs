@@ -25,6 +25,8 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
 
     public string RowsQuery => "SELECT coalesce(max(ordering), 0) FROM journal";
 
+    public IReplicatedLocks Locks => field ??= ReplicatedLocks.Get(_system);
+
     private string Hocon => $$"""
         # The shards are spread evenly from the start.
         akka.cluster.min-nr-of-members = {{MemberSetup.Count}}
@@ -58,17 +60,19 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
     public Task<int> CountMembersAsync() =>
         Task.FromResult(Cluster.Cluster.Get(_system).State.Members.Count(member => member.Status == MemberStatus.Up));
 
-    public async Task<bool> TransferAsync(int from, int to)
+    public async Task<bool> TransferAsync(int from, int to) => await ExecuteAsync(from, to, id: null, CommitTimeout) switch
     {
-        var transfer = AtomicCommit.Get(_system).Begin(new() { Protocol = protocol });
+        Committed => true,
+        Aborted => false,
+        var unknown => throw new InvalidOperationException($"A transfer has ended with {unknown}."),
+    };
+
+    public Task<TransactionOutcome> ExecuteAsync(int from, int to, string? id, TimeSpan timeout)
+    {
+        var transfer = AtomicCommit.Get(_system).Begin(new() { Protocol = protocol, Id = id });
         transfer.EnlistEntity(_accounts, $"{from}", new Deposit(-1));
         transfer.EnlistEntity(_accounts, $"{to}", new Deposit(1));
-        return await transfer.ExecuteAsync(CommitTimeout) switch
-        {
-            Committed => true,
-            Aborted => false,
-            var unknown => throw new InvalidOperationException($"A transfer has ended with {unknown}."),
-        };
+        return transfer.ExecuteAsync(timeout);
     }
 
     public Task<long> BalanceAsync(int account) => _accounts.Ask<long>(new ShardingEnvelope($"{account}", "balance"), Member.Patience);

@@ -44,7 +44,7 @@ internal sealed class Load(int callers, int accounts, bool isHot = false)
         double Quantile(double share) => sorted.ElementAtOrDefault((int)Math.Ceiling(share * sorted.Length) - 1);
     }
 
-    private (int From, int To) NextPair()
+    public (int From, int To) NextPair()
     {
         while (true)
         {

@@ -55,7 +55,12 @@ internal static class Member
                     await Task.Delay(100);
                 return true;
             case ["load", var row, var seconds]:
-                return await Load.Rows[row].RunAsync(bank, TimeSpan.FromSeconds(double.Parse(seconds, CultureInfo.InvariantCulture)));
+                return await Load.Rows[row].RunAsync(bank, TimeSpan.FromSeconds(Number(seconds)));
+            case ["capacity", var row, var seconds]:
+                return await OpenLoad.Rows[row].MeasureCapacityAsync((AkkaBank)bank, TimeSpan.FromSeconds(Number(seconds)));
+            case ["arrivals", var row, var rate, var settle, var length]:
+                return await OpenLoad.Rows[row].RunAsync((AkkaBank)bank, Number(rate), TimeSpan.FromSeconds(Number(settle)),
+                    TimeSpan.FromSeconds(Number(length)));
             case ["sum"]:
                 var sum = 0L;
                 foreach (var accounts in Enumerable.Range(0, Load.HotAccount + 1).Chunk(64))
@@ -69,6 +74,8 @@ internal static class Member
                 throw new ArgumentException($"There is no command '{command}'.", nameof(command));
         }
     }
+
+    private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
 
     private static MeterListener CountVoterRows()
     {
