@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Consensus.Client;
-using Akka.Consensus.Locks;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Threads;
