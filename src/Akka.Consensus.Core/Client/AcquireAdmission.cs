@@ -44,6 +44,9 @@ internal sealed class AcquireAdmission
         return null;
     }
 
+    /// <inheritdoc cref="LockClient.ShortestAdmittedWait"/>
+    public TimeSpan ShortestWait(TimeSpan now, int unsent) => _session.ShortestTimeout(now, unsent);
+
     /// <summary>The group has answered a request of an operation.</summary>
     public void Answered(TimeSpan now, ClientOperation operation)
     {

@@ -81,6 +81,9 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     /// <summary>Whether there is no session and nothing is pending. Ticks are not needed until the next call.</summary>
     public bool IsIdle => _session is null && _operations is { Count: 0, HasRefusals: false } && _queries.Count == 0 && _dead.IsEmpty;
 
+    /// <summary>An acquire that may wait less is refused for overload, unless its owner holds a lock. Zero without an overload.</summary>
+    public TimeSpan ShortestAdmittedWait(TimeSpan now) => _operations.ShortestAdmittedWait(now);
+
     /// <summary>
     /// Whether a request for this lock is undecided, or its release is unconfirmed. If not, a later request is never refused because of an
     /// acquire that was given up in this session.

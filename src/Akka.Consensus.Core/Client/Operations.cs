@@ -78,6 +78,9 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
         Ask(operation);
     }
 
+    /// <inheritdoc cref="LockClient.ShortestAdmittedWait"/>
+    public TimeSpan ShortestAdmittedWait(TimeSpan now) => _admission.ShortestWait(now, _heldBack.Count);
+
     /// <summary>Notifies the callers whose acquires were refused.</summary>
     public void ReportRefusals(Effects effects)
     {

@@ -35,12 +35,16 @@ internal sealed class QueuePace
         return new Ticket(now, _served);
     }
 
+    /// <summary>The shortest timeout that is admitted behind so many others; zero unless the queue is overloaded.</summary>
+    public TimeSpan ShortestTimeout(TimeSpan now, int ahead) =>
+        _interval is { } interval && now <= _overloadedUntil ? ahead * interval / UsableShare : TimeSpan.Zero;
+
     /// <summary>Refuses a call if it would need most of its timeout behind so many others.</summary>
     public bool Refuses(TimeSpan now, int ahead, TimeSpan timeout)
     {
         if (now > _overloadedUntil)
             _interval = null;
-        if (_interval is not { } interval || ahead * interval <= UsableShare * timeout)
+        if (timeout >= ShortestTimeout(now, ahead))
             return false;
         ExtendOverload(now + timeout);
         return true;

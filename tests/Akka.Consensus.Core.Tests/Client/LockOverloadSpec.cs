@@ -54,6 +54,7 @@ public sealed class LockOverloadSpec
         Assert.InRange(_ends.Count(end => end.Failure is null), 0.9 * 4 * Timeout * Capacity, double.MaxValue);
         var refusal = isHot ? AcquireFailure.QueueTooLong : AcquireFailure.Overloaded;
         Assert.InRange(_ends.Count(end => end == (refusal, 1)), 0.95 * _ends.Count(end => end.Failure is not null), double.MaxValue);
+        Assert.Equal(!isHot, _client.ShortestAdmittedWait(Now) > Timeout * Round / 2);
     }
 
     [Theory(DisplayName = "A burst that needs most of its timeout should succeed, also after an overload")]

@@ -44,7 +44,7 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         new("a former instance acknowledges a commit", request =>
             new TransactionsRun(request, CommitProtocol.TwoPhase, new AcknowledgesWithoutAWrite()) { HasMoves = true }.Run(request.Seed),
             200, "P8"),
-        New("aborts without asking", CommitProtocol.ThreePhase, new AbortsWithoutAsking(), 200, "AC1"),
+        New("aborts without asking", CommitProtocol.ThreePhase, new AbortsWithoutAsking(), 1500, "AC1"),
         New("takes part after a crash", CommitProtocol.ThreePhase, new TakesPartAfterACrash(), 1500, "AC1"),
         New("a missing acceptor counted as prepared", CommitProtocol.PaxosCommit, new MissingAcceptorCounted(), 10, "P8"),
         New("a missing vote counted as prepared", CommitProtocol.PaxosCommit, new MissingVoteCounted(), 10, "P8"),

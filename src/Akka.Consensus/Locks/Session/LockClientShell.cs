@@ -27,14 +27,16 @@ internal sealed class LockClientShell : IClientShell
     private readonly PendingCalls _calls;
     private readonly LockClient _core;
     private readonly CurrentSession _current;
+    private readonly EarlyRefusals _refusals;
     private readonly ClientSecret _secret;
     private SessionLease? _lease;
     private int _completed;
     private bool _isFlushDue;
 
     public LockClientShell(ILockClientHost host, LockClientSettings settings, HandleActions actions, PendingCalls calls,
-        CurrentSession current)
+        CurrentSession current, EarlyRefusals refusals)
     {
+        _refusals = refusals;
         (_host, _log, _settings, _actions, _calls, _current) = (host, host.Log, settings, actions, calls, current);
 
         // A new name after each restart: an answer to a request from before the restart must not match a later request.
@@ -87,6 +89,7 @@ internal sealed class LockClientShell : IClientShell
             _lease?.Log = null;
         _lease?.Lose("was given up, because its client failed and is restarting");
         ForgetLease(isLost: false);
+        _refusals.Update(TimeSpan.Zero);
         var end = isRestarting ? AcquireFailure.SessionLost : AcquireFailure.Closed;
         _closing.ForEach(c => c.TrySetResult());
         foreach (var call in _calls.FinishAll())
@@ -123,6 +126,7 @@ internal sealed class LockClientShell : IClientShell
                 break;
             case Tick:
                 _batching.OnTick();
+                _refusals.Tick();
                 _core.Tick(now, _effects);
                 break;
             case Flush:
@@ -206,6 +210,8 @@ internal sealed class LockClientShell : IClientShell
     private void Execute()
     {
         RenewLease();
+        _refusals.Update(_core.ShortestAdmittedWait(_settings.Runtime.Now));
+
         // by index, because releasing a lock that no caller wants adds effects
         for (var i = 0; i < _effects.Items.Count; i++)
         {

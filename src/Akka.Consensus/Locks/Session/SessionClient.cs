@@ -21,6 +21,7 @@ internal sealed class SessionClient
     private readonly CallLimit _acquires;
     private readonly CallLimit _queries;
     private readonly CallLimit _watches;
+    private readonly EarlyRefusals _refusals;
     private readonly SystemTermination _end;
     private long _lastId;
 
@@ -38,6 +39,7 @@ internal sealed class SessionClient
         _acquires = new CallLimit(settings.Core.MaxOperations);
         _queries = new CallLimit(settings.Core.MaxQueries);
         _watches = new CallLimit(settings.Core.MaxQueries);
+        _refusals = new EarlyRefusals(settings.Runtime.Completion);
         var actions = new HandleActions(ReleaseAsync, ResolveAsync, UpgradeAsync, settings.RequestTimeout)
         {
             Group = settings.Group,
@@ -45,7 +47,8 @@ internal sealed class SessionClient
             Losses = losses,
             ForeignTokens = ForeignTokens,
         };
-        _post = start(host => new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries, _watches), Current));
+        _post = start(host =>
+            new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries, _watches), Current, _refusals));
     }
 
     /// <summary>Starts a client that runs in a system actor with this name.</summary>
@@ -218,6 +221,15 @@ internal sealed class SessionClient
             return AcquireResult.Failed(AcquireFailure.OwnerLost);
         if (_end.IsTerminated)
             return AcquireResult.Failed(AcquireFailure.Closed);
+        if (owner.Session is null && (request.Waits ? timeout : TimeSpan.Zero) is { } wait
+            && _refusals.TryRefuse(wait > Settings.RequestTimeout ? wait : Settings.RequestTimeout) is { } pause)
+        {
+            // A thread that blocks measures the pause itself, as it does the timeout below.
+            if (_end.WaitFor(pause, Settings.TickInterval))
+                await pause.ConfigureAwait(false);
+            return AcquireResult.Failed(AcquireFailure.Overloaded);
+        }
+
         if (!_acquires.TryEnter())
             return AcquireResult.Failed(AcquireFailure.TooManyHere);
 
