@@ -126,6 +126,9 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
             Abandon(blocking, AcquireFailure.Unavailable, effects);
         while (Requests.HasRoom && _commands.TakeNext(now) is { } command)
         {
+            // Commands have a limit of their own, and could use up all room for acquires.
+            if (_heldBack.Count > 0)
+                NumberNextAcquire();
             command.AskedAt = now;
             Number(command);
         }

@@ -12,7 +12,7 @@ public sealed class AdmissionSpec
     private readonly Effects _effects = new();
     private readonly List<Ticket> _running = [];
     private readonly List<(Verdict Verdict, TimeSpan At)> _refused = [];
-    private readonly List<string> _probes = [];
+    private readonly List<ProbeDue> _probes = [];
     private Admission _admission = new(new CommitSettings());
     private TimeSpan _now;
     private long _calls;
@@ -91,10 +91,13 @@ public sealed class AdmissionSpec
     [Fact]
     public void A_stall_should_begin_few_attempts_and_its_backlog_should_start_gradually()
     {
+        Commit(Enter(60, "entity:account/ada"));
         for (var i = 0; i < 400; i++)
         {
             Enter(60, $"entity:account/{i}");
             Pass(0.1);
+            if (_probes.Count > 0)
+                Probed("entity:account/ada", hasResponded: false);
         }
 
         Assert.InRange(_running.Count, 50, 70);
@@ -105,17 +108,35 @@ public sealed class AdmissionSpec
         Assert.InRange(_running.Count, 3, 40);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(50)]
+    public void Participants_that_are_down_should_not_delay_the_others_of_their_type(int failuresPerSuccess)
+    {
+        for (var i = 0; i < 500; i++)
+        {
+            if (i % failuresPerSuccess == 0)
+            {
+                var healthy = Enter(30, "entity:account/up");
+                Assert.Contains(healthy, _running);
+                Commit(healthy);
+            }
+
+            Enter(30, $"entity:account/down-{i}");
+            Pass(0.1);
+            _running.Where(ticket => _now - ticket.AdmittedAt >= TimeSpan.FromSeconds(2)).ToList().ForEach(Miss);
+            if (_probes.Count > 0)
+                Probed("entity:account/up", hasResponded: true);
+        }
+    }
+
     [Fact]
-    public void Participants_that_are_down_should_not_delay_the_others_of_their_type()
+    public void Calls_for_a_blocked_key_should_not_delay_those_for_other_keys()
     {
         for (var i = 0; i < 200; i++)
         {
-            Enter(30, $"entity:account/down-{i}");
-            var healthy = Enter(30, "entity:account/up");
-            Assert.Contains(healthy, _running);
-            Commit(healthy);
+            Assert.Contains(Enter(60, "shop"), _running);
             Pass(0.2);
-            _running.Where(ticket => _now - ticket.AdmittedAt >= TimeSpan.FromSeconds(2)).ToList().ForEach(Miss);
         }
     }
 
@@ -127,7 +148,7 @@ public sealed class AdmissionSpec
         Probed("a", hasResponded: true);
 
         Assert.Equal([Enter(30, "a")], _running);
-        Assert.Equal(["a", "mute"], _probes);
+        Assert.Equal("mute", Assert.Single(_probes).Participant);
         Commit(_running[0]);
         Probed("mute", hasResponded: true);
         Assert.Equal(waiting[0], _running[0]);
@@ -144,7 +165,7 @@ public sealed class AdmissionSpec
         Pass(1);
 
         Assert.Equal("The participant broken cannot recover.", Assert.Single(_refused).Verdict.Refusal!.Reason);
-        Assert.Single(_probes);
+        Assert.Empty(_probes);
         Pass(5);
         Probed("broken", hasResponded: true);
         Assert.Equal([later], _running);
@@ -163,7 +184,7 @@ public sealed class AdmissionSpec
             var late = _running.FindAll(ticket => ticket.Deadline < _now);
             late.ForEach(Miss);
             wasted += late.Count;
-            if (_probes.Remove("hot"))
+            while (_probes.Count > 0)
                 Probed("hot", hasResponded: true);
             if (wasted > 0)
             {
@@ -201,7 +222,9 @@ public sealed class AdmissionSpec
 
     private void Probed(string participant, bool hasResponded, ParticipantFault? fault = null)
     {
-        _admission.Probed(_now, participant, hasResponded, fault, _effects);
+        var probe = _probes.First(due => due.Participant == participant);
+        _probes.Remove(probe);
+        _admission.Probed(_now, probe, hasResponded, fault, _effects);
         Collect();
     }
 
@@ -223,7 +246,7 @@ public sealed class AdmissionSpec
             else if (effect.Outcome is Verdict refused)
                 _refused.Add((refused, _now));
             else
-                _probes.Add(Assert.IsType<ProbeDue>(effect.Outcome).Participant);
+                _probes.Add(Assert.IsType<ProbeDue>(effect.Outcome));
         }
 
         _effects.Clear();

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Client;
@@ -128,6 +129,21 @@ public sealed class LockOverloadSpec
         Run(2, arrivals: 0, releases: false);
 
         Assert.Equal(withSession ? AcquireFailure.SessionLost : AcquireFailure.OwnerLost, _failures[_calledAt.Count - 1]);
+    }
+
+    [Fact(DisplayName = "A command for a state machine should take a waiting acquire with it")]
+    public void Commands_should_not_starve_acquires()
+    {
+        Run(1, arrivals: 0);
+        Run(1, arrivals: 3 * InFlight, releases: false);
+        _client.Apply(Now, 10_000, new ApplyCommand("counter", Value.Of("1")), Timeout * Round, _effects);
+        _client.Flush(Now, _effects);
+        TakeEffects();
+        _sent.ForEach(Answer);
+        _client.Flush(Now, _effects);
+
+        var requests = _effects.Items.Select(effect => effect.Message).OfType<ClientCommands>().SelectMany(sent => sent.Commands);
+        Assert.Equal(InFlight + 2, requests.OfType<SessionRequest>().Single(request => request.Body is ApplyCommand).Sequence);
     }
 
     private void Run(int rounds, int arrivals, bool releases = true)

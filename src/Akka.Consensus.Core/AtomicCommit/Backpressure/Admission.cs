@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
@@ -28,6 +27,7 @@ internal class Admission(CommitSettings settings)
     private readonly SortedSet<Ticket> _waiting = new(Ticket.ByDeadline);
     private readonly HashSet<Ticket> _counted = [];
     private readonly Queue<Lane> _freed = new();
+    private readonly OutageCheck _outages = new(settings);
     private long _tickets;
 
     /// <summary>Whether <see cref="Tick"/> is unnecessary.</summary>
@@ -62,13 +62,14 @@ internal class Admission(CommitSettings settings)
         {
             if (reply is not null && !lacksVote)
             {
-                lane.Succeeded(now, ticket, quick: settings.ResponseTimeout);
+                lane.Succeeded(now, ticket);
+                _outages.Succeeded(lane, ticket);
                 if (isCounted)
                     lane.Measure(duration, Math.Max(ticket.Concurrency[index], lane.Running));
                 continue;
             }
 
-            lane.Failed(ticket);
+            Fail(now, ticket, lane, effects);
 
             // The reason names one missing vote, which need not be that of the participant at fault. A probe clears the others.
             if (lacksVote && lane.Key.Scope == Lane.Scope.Participant)
@@ -91,9 +92,15 @@ internal class Admission(CommitSettings settings)
     public void Suspect(TimeSpan now, string participant) => Suspect(now, LaneOf(Lane.Scope.Participant, participant));
 
     /// <summary>Answers <see cref="ProbeDue"/>.</summary>
-    public void Probed(TimeSpan now, string participant, bool hasResponded, ParticipantFault? fault, Effects effects)
+    public void Probed(TimeSpan now, ProbeDue probe, bool hasResponded, ParticipantFault? fault, Effects effects)
     {
-        var lane = _lanes[new(Lane.Scope.Participant, participant)];
+        if (probe.Family is { } family)
+        {
+            _outages.Probed(now, family, hasResponded);
+            return;
+        }
+
+        var lane = _lanes[new(Lane.Scope.Participant, probe.Participant)];
         var suspicion = lane.Suspicion!;
         suspicion.IsProbing = false;
         if (hasResponded)
@@ -133,7 +140,7 @@ internal class Admission(CommitSettings settings)
         {
             _counted.Remove(stuck);
             FreeSlots(stuck);
-            Array.ForEach(stuck.Lanes, lane => lane.Failed(stuck));
+            Array.ForEach(stuck.Lanes, lane => Fail(now, stuck, lane, effects));
         }
 
         foreach (var lane in _suspected.ToList())
@@ -267,10 +274,14 @@ internal class Admission(CommitSettings settings)
         if (lane.Suspicion is not { IsProbing: false } suspicion || lane.Calls == lane.Running || now < suspicion.ProbeAt)
             return;
         (suspicion.IsProbing, suspicion.ProbeAt) = (true, now);
+        effects.Tell(new ProbeDue(lane.Key.Name,
+            ExponentialBackoff.After(2 * suspicion.Unanswered, settings.MinQuestionTime, settings.MaxLookupTime)));
+    }
 
-        // The answer to a fenced lookup follows a write, so it shows that the participant can store a vote. No request has the key 0.
-        var timeout = ExponentialBackoff.After(2 * suspicion.Unanswered, settings.MinQuestionTime, settings.MaxLookupTime);
-        effects.Tell(new ProbeDue(lane.Key.Name, new Step.Lookup(timeout, Key: 0, IsFenced: true, BarrierSeed: null)));
+    private void Fail(TimeSpan now, Ticket ticket, Lane lane, Effects effects)
+    {
+        lane.Failed(ticket);
+        _outages.Failed(now, lane, ticket, effects);
     }
 
     private bool IsStuck(TimeSpan now, Ticket ticket)
@@ -332,21 +343,14 @@ internal class Admission(CommitSettings settings)
     private Lane[] LanesOf(ImmutableArray<string> participants) =>
     [
         .. participants.Order(StringComparer.Ordinal).Select(name => LaneOf(Lane.Scope.Participant, name)),
-        .. participants.Select(FamilyOf).Distinct().Order(StringComparer.Ordinal).Select(name => LaneOf(Lane.Scope.Family, name)),
+        .. participants.Select(Lane.FamilyOf).Distinct().Order(StringComparer.Ordinal).Select(name => LaneOf(Lane.Scope.Family, name)),
         LaneOf(Lane.Scope.Process, ""),
     ];
-
-    // An entity's id may itself have a slash, and an actor's address has two.
-    private static string FamilyOf(string participant)
-    {
-        var end = participant.Contains("://", StringComparison.Ordinal) ? participant.LastIndexOf('/') : participant.IndexOf('/');
-        return participant[..Math.Max(0, end)];
-    }
 
     private Lane LaneOf(Lane.Scope scope, string name)
     {
         var key = new Lane.Id(scope, name);
         var slots = scope == Lane.Scope.Participant ? Math.Max(1, settings.MaxAttempts / 4) : settings.MaxAttempts;
-        return _lanes.GetValueOrDefault(key) ?? (_lanes[key] = new Lane(key, slots));
+        return _lanes.GetValueOrDefault(key) ?? (_lanes[key] = new Lane(key, slots, quick: settings.ResponseTimeout));
     }
 }

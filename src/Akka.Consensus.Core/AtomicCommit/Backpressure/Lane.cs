@@ -3,10 +3,11 @@ namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 /// <summary>The calls of one process that share a limit, and what their attempts have shown about it. Not thread-safe.</summary>
 /// <param name="key">Identifies it.</param>
 /// <param name="slots">The limit on its attempts while all is well.</param>
-internal sealed class Lane(Lane.Id key, int slots)
+/// <param name="quick">An attempt that is shorter than this has caused hardly any repeat.</param>
+internal sealed class Lane(Lane.Id key, int slots, TimeSpan quick)
 {
     // An outage ends when one attempt succeeds. With two, one broken participant does not hide that.
-    private const int MinWindow = 2;
+    private const int OutageWindow = 2;
 
     // The present limit on the attempts.
     private double _window = slots;
@@ -15,6 +16,7 @@ internal sealed class Lane(Lane.Id key, int slots)
     private TimeSpan _duration;
     private TimeSpan _pace;
     private (long Ticket, TimeSpan At)? _lastSuccess;
+    private TimeSpan _quickAt = TimeSpan.MinValue;
 
     public enum Scope
     {
@@ -49,7 +51,17 @@ internal sealed class Lane(Lane.Id key, int slots)
     /// <summary>Null unless the participant must respond to a probe before the next attempt.</summary>
     public Suspicion? Suspicion { get; set; }
 
+    /// <summary>When a family may next be checked for an outage; null while a check runs.</summary>
+    public TimeSpan? CheckAt { get; set; } = TimeSpan.MinValue;
+
     public bool HasRoom => Taken + 1 <= _window;
+
+    /// <summary>The name of a participant's family. An entity's id may itself have a slash, and an actor's address has two.</summary>
+    public static string FamilyOf(string participant)
+    {
+        var end = participant.Contains("://", StringComparison.Ordinal) ? participant.LastIndexOf('/') : participant.IndexOf('/');
+        return participant[..Math.Max(0, end)];
+    }
 
     /// <summary>The expected time until a call with so many waiting ones before it has its outcome.</summary>
     /// <param name="ahead">The calls before it.</param>
@@ -65,13 +77,12 @@ internal sealed class Lane(Lane.Id key, int slots)
     /// An attempt has had a result. As in TCP, the window opens quickly while attempts are quick, and otherwise by one for each round. So
     /// it stays open while some participants are down, but the backlog of an outage does not arrive all at once.
     /// </summary>
-    /// <param name="now">The time.</param>
-    /// <param name="ticket">The attempt.</param>
-    /// <param name="quick">An attempt that is shorter than this has caused hardly any repeat.</param>
-    public void Succeeded(TimeSpan now, Ticket ticket, TimeSpan quick)
+    public void Succeeded(TimeSpan now, Ticket ticket)
     {
         var duration = now - ticket.AdmittedAt!.Value;
-        var growth = duration < quick && duration < ticket.Timeout / 4 ? 2 : 1 / _window;
+        var growth = 1 / _window;
+        if (IsQuick(duration, ticket))
+            (growth, _quickAt) = (2, now);
         if (duration > ticket.Timeout / 2)
             growth /= 8; // with more attempts at a time, some may run out of time
         _window = Math.Clamp(_window + growth, slots / 8, slots);
@@ -86,15 +97,20 @@ internal sealed class Lane(Lane.Id key, int slots)
         _pace += weight * ((duration / concurrency) - _pace);
     }
 
-    /// <summary>An attempt has had no result. If no other one has had any meanwhile, its place is not filled again.</summary>
+    /// <summary>An attempt has had no result. If the others are quick, its own participants are at fault, and not the load.</summary>
     public void Failed(Ticket ticket)
     {
-        var isOutage = _lastSuccess is not var (_, at) || at <= ticket.AdmittedAt;
-
-        // The process keeps a part of its slots, because other families may be well.
-        var floor = Math.Min(slots, Math.Max(MinWindow, key.Scope == Scope.Process ? slots / 4 : 0));
-        _window = Math.Max(floor, (isOutage ? Math.Min(_window, Running) : _window) - 1);
+        if (!IsQuick(_duration, ticket) && _window - 1 >= Math.Max(1, slots / 8))
+            _window--;
     }
+
+    /// <summary>Whether nothing shows that the lane has worked since this time, and it does not count as down yet.</summary>
+    public bool MayHaveFailedSince(TimeSpan time) => _quickAt <= time && _window > OutageWindow;
+
+    /// <summary>Almost no attempt begins until one has succeeded.</summary>
+    public void Close() => _window = Math.Min(_window, OutageWindow);
+
+    private bool IsQuick(TimeSpan duration, Ticket ticket) => duration < quick && duration < ticket.Timeout / 4;
 }
 
 /// <summary>The back-off of a participant that has missed a vote.</summary>

@@ -50,5 +50,12 @@ internal sealed class Ticket(ImmutableArray<string> participants, long timestamp
 /// <param name="Fault">The cause of the refusal, if a participant's process has reported one.</param>
 internal sealed record Verdict(Ticket Ticket, Abort? Refusal = null, ParticipantFault? Fault = null) : IOutcome;
 
-/// <summary>Send this question, look for a fault if it stays unanswered, and report with <see cref="Admission.Probed"/>.</summary>
-internal sealed record ProbeDue(string Participant, Requests.Step.Lookup Question) : IOutcome;
+/// <summary>Send the question, look for a fault if it stays unanswered, and report with <see cref="Admission.Probed"/>.</summary>
+internal sealed record ProbeDue(string Participant, TimeSpan Timeout) : IOutcome
+{
+    /// <summary>The answer to a fenced lookup follows a write, so it shows that a vote can be stored. No request has the key 0.</summary>
+    public Requests.Step.Lookup Question => new(Timeout, Key: 0, IsFenced: true, BarrierSeed: null);
+
+    /// <summary>Null unless the probe checks the participant's whole family for an outage.</summary>
+    public Lane? Family { get; init; }
+}

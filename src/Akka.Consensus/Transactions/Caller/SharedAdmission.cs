@@ -96,7 +96,7 @@ internal sealed class SharedAdmission(CommitSettings settings, Func<ProbeDue, Ta
         var (hasResponded, fault) = asked.IsCompletedSuccessfully ? await asked.ConfigureAwait(false) : default;
         lock (_lock)
         {
-            _core.Probed(Clock.Now, due.Participant, hasResponded, fault, _effects);
+            _core.Probed(Clock.Now, due, hasResponded, fault, _effects);
             Execute();
         }
     }

@@ -158,7 +158,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
 
     private void Probe(ProbeDue probe) =>
         Ask(call: null, first: null, (_, number) => probe.Question.ToQuestion(self, number, probe.Participant), probe.Question.Timeout,
-            reply => _admission.Probed(_now, probe.Participant, hasResponded: reply is not null,
+            reply => _admission.Probed(_now, probe, hasResponded: reply is not null,
                 reply is null ? Diagnose(probe.Participant, mayBeNoParticipant: false) : null, _effects));
 
     /// <summary>Even a wrong diagnosis must not lead to a false outcome, unless it finds that no enlisted actor is a participant.</summary>
