@@ -284,6 +284,10 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         PaxosCommit.AcceptorSet reserves = default)
     {
         (var isRepeat, _hasPrepared, _reserves) = (_hasPrepared, true, reserves);
+
+        // In Paxos Commit, no vote shows until all are cast. It is useless to ask the others again while one participant is down.
+        if (isRepeat && Backoff?.FindUnresponsive(now, awaited) is { } unresponsive)
+            awaited = [unresponsive];
         for (var i = 0; i < Operations.Count; i++)
         {
             var participant = transaction.Participants[i];

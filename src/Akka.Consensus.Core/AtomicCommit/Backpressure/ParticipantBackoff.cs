@@ -38,6 +38,10 @@ internal class ParticipantBackoff(CommitSettings settings)
             silence.Deferred[coordinator.Transaction.Id] = coordinator;
     }
 
+    /// <summary>The one of these participants that has been silent longest; null unless it has missed several probes.</summary>
+    public string? FindUnresponsive(TimeSpan now, IEnumerable<string> participants) => participants
+        .Where(name => now - _silent.GetValueOrDefault(name)?.Since >= settings.MaxProbePause).MinBy(name => _silent[name].Since);
+
     /// <summary>A participant has sent any message, or a vote.</summary>
     public void Responded(string participant, Effects effects)
     {

@@ -27,10 +27,9 @@ internal sealed class SilenceRun : Observer
 
     public SilenceRun(RunRequest request, RequestCores cores, Func<CommitSettings, CommitSettings>? change = null)
     {
-        var random = new Prng(request.Seed, RandomStream.Plan);
         _plan = new RequestsPlan(TransactionsPlan.None with
         {
-            Protocol = random.Pick([CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit]),
+            Protocol = request.Seed % 100 < 50 ? CommitProtocol.PaxosCommit : CommitProtocol.TwoPhase,
             Participants = 2,
             Settings = change?.Invoke(new CommitSettings()) ?? new CommitSettings(),
         });
@@ -80,7 +79,7 @@ internal sealed class SilenceRun : Observer
         _crashesAtDecision = SilentNode.IsUp;
         Begin(count, CallKind.Commit, TimeSpan.FromSeconds(1));
         World.Pass(Schedule.Second);
-        Begin(2 * count, CallKind.Commit, TimeSpan.MaxValue);
+        Begin(3 * count, CallKind.Commit, TimeSpan.MaxValue);
         Begin(count, CallKind.Execute, TimeSpan.MaxValue);
         Begin(count, CallKind.FindOutcome, TimeSpan.MaxValue);
         World.Pass(SettleTime);
