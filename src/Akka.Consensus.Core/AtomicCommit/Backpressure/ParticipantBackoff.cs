@@ -18,6 +18,9 @@ internal class ParticipantBackoff(CommitSettings settings)
 
         public TimeSpan RepeatedAt { get; set; } = since;
 
+        /// <summary>When a transaction has last wanted the participant's vote.</summary>
+        public TimeSpan? VoteWantedAt { get; set; }
+
         public TimeSpan ProbeAt { get; set; }
 
         public int Probes { get; set; }
@@ -32,6 +35,8 @@ internal class ParticipantBackoff(CommitSettings settings)
         if (!_silent.TryGetValue(participant, out var silence))
             _silent.Add(participant, silence = new Silence(now) { ProbeAt = now + settings.ResponseTimeout });
         silence.RepeatedAt = now;
+        if (coordinator.Decision is null)
+            silence.VoteWantedAt = now;
         if (now - silence.Since < settings.RetryInterval)
             coordinator.Repeat(participant, effects);
         else
@@ -54,7 +59,12 @@ internal class ParticipantBackoff(CommitSettings settings)
     /// <summary>A participant cannot start or write. Each probe may restart its shard, or count against the journal's breaker.</summary>
     public void Failed(TimeSpan now, string participant)
     {
-        if (_silent.TryGetValue(participant, out var silence) && silence.Deferred.Values.All(deferred => deferred.Decision is not null))
+        if (!_silent.TryGetValue(participant, out var silence))
+            return;
+
+        // An undecided transaction needs further probes: for its vote, or to have its abort abandoned.
+        var isVoteWanted = now - silence.VoteWantedAt < settings.MaxProbePause;
+        if (!isVoteWanted)
             silence.ProbeAt = now + settings.FaultProbeInterval;
     }
 
