@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
-using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors;

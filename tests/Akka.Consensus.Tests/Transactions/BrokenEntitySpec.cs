@@ -162,7 +162,7 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
 
     private sealed class ShardPerEntity() : HashCodeMessageExtractor(1)
     {
-        public override string? EntityId(object message) => (message as ShardingEnvelope)?.EntityId;
+        public override string? EntityId(object message) => null;
 
         public override string ShardId(string entityId, object? messageHint = null) => entityId;
     }
