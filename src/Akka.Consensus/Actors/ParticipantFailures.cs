@@ -37,15 +37,19 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
         return Shorten($"{symptom}. {root.GetType().Name}: {root.Message}");
     }
 
-    /// <summary>Whether a journal has refused an id or an event. SQL's classes 22 and 54 are invalid data and exceeded limits.</summary>
-    public static bool IsAboutData(Exception? cause) => cause switch
+    /// <summary>Whether a journal cannot read or write an id or an event, however often it tries.</summary>
+    public static bool IsAboutData(Exception? cause) => cause is not null
+        && (cause is SerializationException || IsRefusedByDatabase(cause) || IsAboutData(cause.InnerException));
+
+    /// <summary>Whether a database has refused a value. SQL's classes 22 and 54 are invalid data and exceeded limits.</summary>
+    public static bool IsRefusedByDatabase(Exception? cause) => cause switch
     {
         null => false,
-        SerializationException or EncoderFallbackException or DbException { SqlState: ['2', '2', ..] or ['5', '4', ..] } => true,
+        EncoderFallbackException or DbException { SqlState: ['2', '2', ..] or ['5', '4', ..] } => true,
 
         // SQL Server has no SQLSTATE. These are its errors for a text that is too long.
         DbException { SqlState: null } sql => sql.GetType().GetProperty("Number")?.GetValue(sql) is 2628 or 8152,
-        _ => IsAboutData(cause.InnerException),
+        _ => IsRefusedByDatabase(cause.InnerException),
     };
 
     public void Add(string name, bool isWrite, Exception cause, bool isLasting)

@@ -48,8 +48,12 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         }
     }
 
-    public void ReportFailure(Exception cause) =>
-        Report(Id, $"The participant {Id} cannot recover. {cause.Message}", isPermanent: cause is EntityStateException);
+    /// <summary>An id that the database refuses has no history. It is a mistake in a request, which must not degrade health.</summary>
+    public void ReportFailure(Exception cause)
+    {
+        if (cause is EntityStateException || !ParticipantFailures.IsRefusedByDatabase(cause))
+            Report(Id, $"The participant {Id} cannot recover. {cause.Message}", isPermanent: cause is EntityStateException);
+    }
 
     /// <summary>Logs a problem, which degrades health until the participant recovers without one.</summary>
     public void ReportState(string problem, bool mayStart = true)
