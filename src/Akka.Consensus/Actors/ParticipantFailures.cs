@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.Serialization;
 using System.Text;
@@ -24,6 +25,7 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(5);
 
     private readonly OrderedDictionary<string, Failure> _failures = [];
+    private readonly ConcurrentDictionary<string, TimeSpan> _journalsWorkedAt = [];
     private readonly Lock _lock = new();
 
     private sealed record Failure(string Cause, TimeSpan At, int FailedWrites = 0);
@@ -45,6 +47,7 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
     public static bool IsRefusedByDatabase(Exception? cause) => cause switch
     {
         null => false,
+        AggregateException several => several.InnerExceptions.Any(IsRefusedByDatabase),
         EncoderFallbackException or DbException { SqlState: ['2', '2', ..] or ['5', '4', ..] } => true,
 
         // SQL Server has no SQLSTATE. These are its errors for a text that is too long.
@@ -79,6 +82,11 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
                 _failures.Remove(name);
         }
     }
+
+    /// <summary>Some participant has recovered from this journal plugin, or has written to it.</summary>
+    public void JournalWorked(string plugin) => _journalsWorkedAt[plugin] = Clock.Now;
+
+    public bool HasJournalWorked(string plugin, TimeSpan since) => _journalsWorkedAt.TryGetValue(plugin, out var at) && at > since;
 
     /// <returns>Null if no lasting failure is known.</returns>
     public string? FindLasting(string name)

@@ -83,6 +83,22 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("22021", false)]
+    [InlineData("57P01", true)]
+    public async Task A_failed_recovery_should_degrade_health_only_during_an_outage(string state, bool isOutage)
+    {
+        await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
+
+        var problems = await _region.Ask<string[]>(new ShardingEnvelope("bob", new FailRecovery(new SqlFailure(state))), Patience);
+        await Begin("order", "ada").ExecuteAsync(Patience);
+
+        Assert.Equal(isOutage, problems.Any(IsAboutRecovery));
+        Assert.DoesNotContain(ParticipantProblems.Of(_system).Degrading, IsAboutRecovery);
+
+        static bool IsAboutRecovery(string problem) => problem.Contains("cannot recover", StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("22021", false, 1, true)]
     [InlineData("22001", true, 2, false)]
     [InlineData("22001", true, 3, true)]
@@ -158,7 +174,16 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
             _pass("replay");
             return state + 1;
         }
+
+        // Akka calls the same method when the journal fails.
+        protected override void OnMessage(object message)
+        {
+            OnRecoveryFailure(((FailRecovery)message).Cause);
+            Sender.Tell(ParticipantProblems.Of(Context.System).Degrading.ToArray());
+        }
     }
+
+    private sealed record FailRecovery(Exception Cause);
 
     private sealed class ShardPerEntity() : HashCodeMessageExtractor(1)
     {

@@ -52,7 +52,8 @@ internal sealed class JournalScan(IActorContext context, Eventsourced actor)
         }
     }
 
-    private static bool IsOutage(Exception? cause) => cause is not null
+    /// <summary>Whether a failure is that of the database, and not of one event.</summary>
+    public static bool IsOutage(Exception? cause) => cause is not null
         && (cause is DbException or TimeoutException or OperationCanceledException or OpenCircuitException
             || IsOutage(cause.InnerException));
 }

@@ -22,6 +22,8 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
 
     private string Id => actor.PersistenceId;
 
+    private string JournalId => actor.JournalPluginId ?? "";
+
     private string Name => role.StableName ?? ParticipantWiring.NameOf((ExtendedActorSystem)context.System, context.Self);
 
     /// <summary>The participant is stopping, because its recovery or a write has failed.</summary>
@@ -35,6 +37,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
     /// <summary>The participant has recovered, or has stored an event.</summary>
     public void Succeeded(bool isWrite)
     {
+        _failures.JournalWorked(JournalId);
         if (!_hasWritten)
             _failures.Clear(Name, hasWritten: _hasWritten = isWrite);
     }
@@ -51,8 +54,9 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
     /// <summary>An id that the database refuses has no history. It is a mistake in a request, which must not degrade health.</summary>
     public void ReportFailure(Exception cause)
     {
-        if (cause is EntityStateException || !ParticipantFailures.IsRefusedByDatabase(cause))
-            Report(Id, $"The participant {Id} cannot recover. {cause.Message}", isPermanent: cause is EntityStateException);
+        var isPermanent = cause is EntityStateException;
+        if (isPermanent || !ParticipantFailures.IsRefusedByDatabase(cause))
+            Report(Id, $"The participant {Id} cannot recover. {cause.Message}", isPermanent, !isPermanent && JournalScan.IsOutage(cause));
     }
 
     /// <summary>Logs a problem, which degrades health until the participant recovers without one.</summary>
@@ -151,14 +155,17 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
 
     /// <summary>
     /// A recovery on another node does not clear the report here. So the report ends with the entity's shard. It expires if nothing here
-    /// would show its end: a singleton may have moved, and after an outage nobody may call an entity again.
+    /// would show its end: a singleton may have moved, and nobody may call an entity again. That of an entity in an outage ends with the
+    /// outage, because the next message starts the entity.
     /// </summary>
-    private void Report(string key, string problem, bool isPermanent)
+    private void Report(string key, string problem, bool isPermanent, bool isOutage = false)
     {
         var (self, shard, since) = (context.Self, MovableParticipants.ShardOf(context.Self), Clock.Now);
         var owner = shard ?? context.Parent;
         var expires = role.StableName is not null && (shard is null || !isPermanent);
-        Problems.ReportEntity(key, problem,
-            isOver: () => owner.HasStopped() || (expires && self.HasStopped() && Clock.Now - since > ProblemLifetime));
+        var (failures, failedJournal) = (_failures, isOutage && MovableParticipants.StartsOnDemand(self) ? JournalId : null);
+        Problems.ReportEntity(key, problem, isOver: () => owner.HasStopped()
+            || (expires && self.HasStopped() && Clock.Now - since > ProblemLifetime)
+            || (failedJournal is not null && failures.HasJournalWorked(failedJournal, since)));
     }
 }
