@@ -9,12 +9,15 @@ internal sealed record Abort(AbortCause Cause, int? Participant, string Reason)
     /// <summary>Begins the reason of every abort at a deadline, in all releases.</summary>
     public const string NoVote = "no vote in time from ";
 
+    /// <summary>The value of the participant's refusal; null for none.</summary>
+    public Operation? Value { get; init; }
+
     /// <summary>Voters store only the reason, so a missing vote is recognized by its text.</summary>
     public static Abort Of(Transaction transaction, Outcome outcome)
     {
         var (participants, reason) = (transaction.Participants, outcome.Reason ?? "a participant could not take part");
         if (outcome.Details is [{ Cause: not AbortCause.None } no] && no.Participant < participants.Length)
-            return new Abort(no.Cause, no.Participant, reason);
+            return new Abort(no.Cause, no.Participant, reason) { Value = no.Result };
         if (!reason.StartsWith(NoVote, StringComparison.Ordinal))
             return new Abort(AbortCause.None, Participant: null, reason);
         var missing = participants.ToList().FindIndex(name => $"{reason}, ".StartsWith($"{NoVote}{name}, ", StringComparison.Ordinal));

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
+
 namespace Akka.Consensus.Core.AtomicCommit;
 
 /// <summary>
@@ -14,7 +16,9 @@ internal sealed record PrepareBranch(Transaction Transaction, Operation Operatio
 /// <param name="Operation">The operation.</param>
 /// <param name="Decision">What was decided.</param>
 /// <param name="IsReadOnly">Whether the application had nothing to commit: then it only releases what it has read.</param>
-internal sealed record FinishBranch(Transaction Transaction, Operation Operation, Decision Decision, bool IsReadOnly = false) : IOutcome;
+/// <param name="Request">The request, if this incarnation has stored the decision of an attempt.</param>
+internal sealed record FinishBranch(Transaction Transaction, Operation Operation, Decision Decision, bool IsReadOnly = false,
+    RequestTag? Request = null) : IOutcome;
 
 /// <summary>A transaction was committed, but the journal has lost this participant's vote, and with it the operation.</summary>
 internal sealed record VoteLost(TransactionId Id) : IOutcome;

@@ -250,11 +250,11 @@ internal class ParticipantRole : IRole
         _scheduler.Admit(now, effects);
     }
 
-    /// <summary>The application votes no, for the given cause.</summary>
-    public void Reject(TimeSpan now, TransactionId id, AbortCause cause, string? reason, Effects effects)
+    /// <summary>The application votes no, for the given cause, and with a value for the caller.</summary>
+    public void Reject(TimeSpan now, TransactionId id, AbortCause cause, string? reason, Effects effects, Operation? value = null)
     {
         if (Find(id) is { State: BranchState.Voting } branch)
-            VoteNo(now, branch, cause, reason, effects);
+            VoteNo(now, branch, cause, reason, effects, value: value);
         _scheduler.Admit(now, effects);
     }
 
@@ -271,15 +271,16 @@ internal class ParticipantRole : IRole
     }
 
     /// <summary>Stores and sends a no. Unlike <see cref="Reject"/>, it starts no waiting attempt.</summary>
-    public void VoteNo(TimeSpan now, Participant branch, AbortCause cause, string? reason, Effects effects, long barrier = 0)
+    public void VoteNo(TimeSpan now, Participant branch, AbortCause cause, string? reason, Effects effects, long barrier = 0,
+        Operation? value = null)
     {
         Invariant.Require(branch.State == BranchState.Voting, "a yes vote is binding");
         reason = reason is null ? null : PlainText.Shorten(reason, Transaction.MaxReasonLength);
+        branch.Detail = DetailOf(branch, cause, value) with { Barrier = barrier };
         var isFinal = cause == AbortCause.Refused && branch.Request is { IsRepeatable: true };
         var receipt = isFinal ? RequestHistory.ReceiptOf(branch, now + WallClockOffset, reason ?? "") : null;
         Drop(branch);
         Refuse(now, branch.Transaction, reason ?? "", effects, receipt);
-        branch.Detail = DetailOf(branch, cause, result: null) with { Barrier = barrier };
         branch.SendVote(Vote.No, reason, effects);
     }
 
@@ -450,7 +451,7 @@ internal class ParticipantRole : IRole
         var decided = new BranchDecided(branch.Transaction.Id, decision, now + WallClockOffset);
         Store(decided, effects);
         Apply(branch, decided);
-        effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision, branch.IsReadOnly));
+        effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision, branch.IsReadOnly, branch.Request));
         branch.Announce(effects);
         if (_isOneJournal)
             Acknowledge(branch, effects);

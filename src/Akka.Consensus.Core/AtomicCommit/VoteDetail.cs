@@ -23,12 +23,15 @@ internal enum AbortCause
 
     /// <summary>A participant has a receipt for the request.</summary>
     Repeated,
+
+    /// <summary>The application has voted no, but the request may be made again, also with other operations.</summary>
+    Precondition,
 }
 
 /// <summary>What a vote tells the client. No decision depends on it, and no voter stores it.</summary>
 /// <param name="Participant">The sender's position among the participants.</param>
 /// <param name="Cause">The cause of a no.</param>
-/// <param name="Result">The value that a yes returns; null for none.</param>
+/// <param name="Result">The value that a yes or a refusal returns; null for none.</param>
 /// <param name="Timestamp">The latest timestamp of a request that the participant has seen.</param>
 internal sealed record VoteDetail(int Participant, AbortCause Cause, Operation? Result = null, long Timestamp = 0)
 {

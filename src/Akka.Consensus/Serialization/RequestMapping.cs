@@ -20,16 +20,22 @@ internal static class RequestMapping
         IsRepeatable = tag.IsRepeatable,
         HadConflict = tag.HadConflict,
         Barriers = { tag.Barriers },
+        LongId = tag.LongId?.Value ?? "",
     };
 
     public static RequestTag? FromProto(Proto.RequestTag? tag) => tag is null ? null
-        : new(FromProto(tag.Key), tag.Digest, tag.Timestamp, tag.IsRepeatable, tag.HadConflict) { Barriers = tag.Barriers.ToArray() };
+        : new(FromProto(tag.Key), tag.Digest, tag.Timestamp, tag.IsRepeatable, tag.HadConflict)
+        {
+            Barriers = tag.Barriers.ToArray(),
+            LongId = tag.LongId.Length == 0 ? null : new TransactionId(tag.LongId),
+        };
 
     [return: NotNullIfNotNull(nameof(detail))]
     public static Proto.VoteDetail? ToProto(VoteDetail? detail) => detail is null ? null : new()
     {
         Participant = detail.Participant,
-        Cause = (int)detail.Cause,
+        Cause = (int)(detail.Cause == AbortCause.Precondition ? AbortCause.Failed : detail.Cause),
+        IsPrecondition = detail.Cause == AbortCause.Precondition,
         Result = ToProto(detail.Result),
         Timestamp = detail.Timestamp,
         Barrier = detail.Barrier,
@@ -37,7 +43,11 @@ internal static class RequestMapping
 
     [return: NotNullIfNotNull(nameof(detail))]
     public static VoteDetail? FromProto(Proto.VoteDetail? detail) => detail is null ? null
-        : new(detail.Participant, (AbortCause)detail.Cause, FromProto(detail.Result), detail.Timestamp) { Barrier = detail.Barrier };
+        : new(detail.Participant, detail.IsPrecondition ? AbortCause.Precondition : (AbortCause)detail.Cause, FromProto(detail.Result),
+            detail.Timestamp)
+        {
+            Barrier = detail.Barrier,
+        };
 
     public static VoteDetail[] FromProto(IEnumerable<Proto.VoteDetail> details) => [.. details.Select(detail => FromProto(detail))];
 

@@ -34,18 +34,18 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         var keys = code.KeysOf(operation);
         if (!TryAcquire(now, id, keys, isWrite: false, effects))
             return;
-        var trial = BeginTrial();
+        var (branch, trial) = (role.Find(id)!, BeginTrial());
         var vote = trial.Check(operation, out var reason);
         if (vote is not (Vote.Yes or Vote.ReadOnly))
         {
-            role.Answer(now, id, Vote.No, reason, effects);
+            var (isFinal, value) = trial.DescribeRefusal(branch.Transaction);
+            role.Reject(now, id, isFinal ? AbortCause.Refused : AbortCause.Precondition, reason, effects, value);
             return;
         }
 
         var isWrite = vote == Vote.Yes;
         if (isWrite && !TryAcquire(now, id, keys, isWrite: true, effects))
             return;
-        var branch = role.Find(id)!;
         var stored = code.ReaderOf(branch.Operation);
         var result = trial.Run(branch, stored, isWrite); // if it fails, it would also fail in each replay after a commit
         if (isWrite && FindInterference(trial, stored) is { } failure)

@@ -25,6 +25,9 @@ internal interface ITrial<out TState>
 {
     Vote Check(object operation, out string? reason);
 
+    /// <summary>Whether the no of <see cref="Check"/> uses up the request's id, and its value for the caller; null for none.</summary>
+    (bool IsFinal, Operation? Value) DescribeRefusal(Transaction transaction);
+
     TState Apply(Func<object> operation);
 
     /// <summary>Applies the operation if it is a write, and returns the branch's result; null for none.</summary>

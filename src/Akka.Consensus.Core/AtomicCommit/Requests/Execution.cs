@@ -180,9 +180,10 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     private Step FirstOutcomeIn(List<(int Index, Receipt Item)> receipts)
     {
         var (index, first) = receipts.MinBy(r => (r.Item.Refusal is not null, r.Item.At));
+        var commits = receipts.Where(r => r.Item.Digest == first.Digest && r.Item.Refusal is null);
         Step outcome = first.Refusal is { } reason
-            ? new Step.Aborted(new Abort(AbortCause.Refused, index, reason))
-            : new Step.Committed(receipts.Where(r => r.Item.Digest == first.Digest).ToDictionary(r => r.Index, r => r.Item.Result));
+            ? new Step.Aborted(new Abort(AbortCause.Refused, index, reason) { Value = first.Result })
+            : new Step.Committed(commits.ToDictionary(r => r.Index, r => r.Item.Result));
         return IsOwn(first) ? outcome : new Step.Mismatch(outcome);
     }
 

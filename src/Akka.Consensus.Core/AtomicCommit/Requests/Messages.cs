@@ -17,7 +17,11 @@ internal sealed record RequestTag(UInt128 Key, ulong Digest, long Timestamp, boo
     /// <summary>The tokens of the <see cref="RequestBarriers"/> that the call has met. Empty from 0.6, which cannot learn any.</summary>
     public IReadOnlyList<long> Barriers { get; init; } = [];
 
-    public bool IsSound => Command.IsInRange(Timestamp) && Barriers.Count <= Transaction.MaxParticipants && Barriers.All(Command.IsInRange);
+    /// <summary>The request's id if it is too long to be part of an attempt's: see <see cref="AttemptIds"/>.</summary>
+    public TransactionId? LongId { get; init; }
+
+    public bool IsSound => Command.IsInRange(Timestamp) && Barriers.Count <= Transaction.MaxParticipants && Barriers.All(Command.IsInRange)
+        && LongId?.IsSound != false;
 }
 
 /// <summary>The participant is alive, and has the operation. Its vote may still be missing.</summary>

@@ -5,7 +5,7 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 /// <param name="Digest">See <see cref="RequestTag.Digest"/>.</param>
 /// <param name="IsRepeatable">See <see cref="RequestTag.IsRepeatable"/>.</param>
 /// <param name="At">When the participant learned the outcome, on its wall clock.</param>
-/// <param name="Result">The participant's result; null for none.</param>
+/// <param name="Result">The participant's result, or the value of its refusal; null for none.</param>
 /// <param name="Refusal">The reason for the refusal; null for a commit.</param>
 internal sealed record Receipt(UInt128 Key, ulong Digest, bool IsRepeatable, TimeSpan At, Operation? Result, string? Refusal)
 {

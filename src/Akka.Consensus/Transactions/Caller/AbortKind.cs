@@ -23,4 +23,9 @@ public enum AbortKind
     /// with that id.
     /// </summary>
     Overloaded,
+
+    /// <summary>
+    /// A participant voted no with a <see cref="Refusal"/> that is not final. The id is not used up: read again, and repeat the call.
+    /// </summary>
+    PreconditionFailed,
 }

@@ -18,8 +18,6 @@ internal sealed record CallerRequest(TransactionId Id, RequestTag Tag, Immutable
 // Carries out the steps of an Execution.
 public sealed partial class AtomicCommit
 {
-    private const int MaxIdPrefix = 100;
-
     private readonly SharedCallerState _state;
     private readonly SharedAdmission _admission;
 
@@ -41,7 +39,10 @@ public sealed partial class AtomicCommit
     }
 
     internal RequestTag NewTag(string id, ulong digest, bool isRepeatable) =>
-        new(RequestTags.KeyOf(id), digest, _state.NextTimestamp(), isRepeatable);
+        new(RequestTags.KeyOf(id), digest, _state.NextTimestamp(), isRepeatable)
+        {
+            LongId = id.Length > AttemptIds.MaxPrefix ? new TransactionId(id) : null,
+        };
 
     internal async Task<TransactionOutcome> ExecuteAsync(CallerRequest request, TimeSpan timeout, Action<InDoubt> begun,
         CancellationToken cancellationToken)
@@ -114,10 +115,8 @@ public sealed partial class AtomicCommit
             ? (true, null)
             : (false, (await _faults.FindAsync([probe.Participant]).ConfigureAwait(false)).FirstOrDefault());
 
-    // The request's id is there for operators. The suffix makes it unique.
-    private static TransactionId AttemptIdOf(CallerRequest request, bool isFirst) => isFirst && !request.Tag.IsRepeatable
-        ? request.Id
-        : new TransactionId($"{PlainText.Shorten(request.Id.Value, MaxIdPrefix)}.{Random.Shared.NextInt64():x16}");
+    private static TransactionId AttemptIdOf(CallerRequest request, bool isFirst) =>
+        isFirst && !request.Tag.IsRepeatable ? request.Id : AttemptIds.Of(request.Id, Random.Shared.NextInt64());
 
     private Execution NewExecution(CallerRequest request, TimeSpan timeout) =>
         new(request.Tag, Deadline.After(Clock.Now, timeout), Settings) { IgnoresDigest = request.Operations.Count == 0 };
@@ -214,7 +213,7 @@ public sealed partial class AtomicCommit
     private TransactionOutcome? OutcomeOf(CallerRequest request, Step step) => step switch
     {
         Step.Committed commit => new Committed { Results = new TransactionResults(_system, request.Participants, commit.Results) },
-        Step.Aborted aborted => Aborted.Of(aborted.Abort, request.Participants),
+        Step.Aborted aborted => TransactionResults.AbortOf(_system, aborted.Abort, request.Participants),
         Step.Forgotten => new Forgotten(request.Id),
         Step.Mismatch mismatch => throw TransactionIdReusedException.Of(request.Id, OutcomeOf(request, mismatch.First)!),
         _ => null,

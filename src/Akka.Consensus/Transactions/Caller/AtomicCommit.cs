@@ -141,7 +141,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         if (outcome is not Aborted { Kind: AbortKind.Timeout }
             || await FindFaultsAsync(transaction, stop).ConfigureAwait(false) is not [var found, ..])
             return outcome;
-        return Aborted.Of(found.ToAbort(transaction.Participants), transaction.Participants);
+        return Aborted.Of(found.ToAbort(transaction.Participants), transaction.Participants, value: null);
     }
 
     private async Task<ParticipantFault[]> FindFaultsAsync(Transaction transaction, CancellationToken stop)
@@ -268,10 +268,11 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
 
     private static Core.RoleAddress To(NodeId coordinator) => new(Role.Coordinator, coordinator.Value);
 
-    private static TransactionOutcome OutcomeOf(Transaction transaction, Core.IReply? reply) => reply switch
+    private TransactionOutcome OutcomeOf(Transaction transaction, Core.IReply? reply) => reply switch
     {
         Outcome { Decision: Decision.Commit } => new Committed(),
-        Outcome { Decision: Decision.Abort } outcome => Aborted.Of(Abort.Of(transaction, outcome), transaction.Participants),
+        Outcome { Decision: Decision.Abort } outcome =>
+            TransactionResults.AbortOf(_system, Abort.Of(transaction, outcome), transaction.Participants),
         OutcomeForgotten => new Forgotten(transaction.Id),
         IdInUse =>
             throw new InvalidOperationException($"The id {transaction.Id} was already used for another transaction. Never reuse an id."),

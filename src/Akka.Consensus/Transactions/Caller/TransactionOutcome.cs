@@ -57,14 +57,18 @@ public sealed record Aborted(string Reason) : TransactionOutcome
     /// <summary>That participant's position in the order of enlistment, from 0.</summary>
     public int? ParticipantIndex { get; init; }
 
+    /// <summary>The <see cref="Refusal.Value"/> of that participant; null if it has given none, or this process cannot read it.</summary>
+    public object? Value { get; init; }
+
     /// <summary>Aborts are equal if their reasons are.</summary>
     public bool Equals(Aborted? other) => other is not null && Reason == other.Reason;
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Reason);
 
-    internal static Aborted Of(Abort abort, ImmutableArray<string> participants) => new(abort.Reason)
+    internal static Aborted Of(Abort abort, ImmutableArray<string> participants, object? value) => new(abort.Reason)
     {
+        Value = value,
         Kind = abort.Cause switch
         {
             AbortCause.Refused => AbortKind.Refused,
@@ -72,6 +76,7 @@ public sealed record Aborted(string Reason) : TransactionOutcome
             AbortCause.Conflict => AbortKind.Conflict,
             AbortCause.Timeout => AbortKind.Timeout,
             AbortCause.Overloaded => AbortKind.Overloaded,
+            AbortCause.Precondition => AbortKind.PreconditionFailed,
             _ => AbortKind.Interrupted,
         },
         Participant = abort.Participant is { } index ? participants[index] : null,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
 
@@ -10,6 +11,22 @@ internal sealed class TransactionResults(ExtendedActorSystem system, ImmutableAr
     IReadOnlyDictionary<int, Operation?> results)
 {
     public bool AreComplete => results.Count == participants.Length;
+
+    /// <summary>Reads the value of a refusal. A later release may have written it, and a failure must not hide the abort.</summary>
+    public static Aborted AbortOf(ExtendedActorSystem system, Abort abort, ImmutableArray<string> participants)
+    {
+        try
+        {
+            return Aborted.Of(abort, participants, abort.Value is null ? null : Operations.Read(system, abort.Value));
+        }
+        catch (Exception unreadable) when (abort.Value is { Manifest: var manifest })
+        {
+            if (LogLimit.Of(system).TryPass("refusal that cannot be read", manifest))
+                system.ConsensusLog().Warning("Aborted.Value is null, because this process cannot read the {0} of a refusal: {1}", manifest,
+                    unreadable.Message);
+            return Aborted.Of(abort, participants, value: null);
+        }
+    }
 
     public int IndexOf(string entityId) =>
         participants.Index().Where(p => MovableParticipants.EntityIdIn(p.Item) is { } id && id == entityId).ToList() is [var only]

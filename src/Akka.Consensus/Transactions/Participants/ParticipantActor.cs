@@ -137,7 +137,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     /// <summary>
     /// Called when the journal has been replayed, and no earlier incarnation can write to it any more. Then <see cref="Finish"/> is called
-    /// for each transaction that was decided but not finished.
+    /// for each transaction that was decided but not finished. In a <see cref="TransactionalActor{TState}"/>, restart your timers here;
+    /// an exception is then only logged.
     /// </summary>
     /// <param name="known">The transactions that are prepared here, or decided but not finished.</param>
     protected virtual void Recovered(IReadOnlySet<TransactionId> known)
@@ -158,6 +159,18 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     protected void CastVoteWithResult(TransactionId id, Vote vote, object? result) =>
         Answer(id, vote, reason: null,
             Role.Find(id) is { Request: not null } branch ? Wiring.WriteResult(branch.Transaction, result) : null);
+
+    /// <summary>Like <see cref="CastVote"/> with a no, which can carry a value, or leave the request's id unused.</summary>
+    /// <param name="id">The transaction.</param>
+    /// <param name="refusal">What the caller learns.</param>
+    /// <exception cref="ArgumentException">The value is too large, or loses data in serialization. No vote was cast.</exception>
+    protected void CastRefusal(TransactionId id, Refusal refusal)
+    {
+        ArgumentNullException.ThrowIfNull(refusal);
+        var value = Role.Find(id) is { } branch ? Wiring.WriteResult(branch.Transaction, refusal.Value) : null;
+        Role.Reject(Clock.Now, id, refusal.IsFinal ? AbortCause.Refused : AbortCause.Precondition, refusal.Reason, Output, value);
+        Execute();
+    }
 
     /// <summary>
     /// Answers <see cref="Prepare"/> with a no that is not final, for example because an undecided transaction has reserved the resource.
@@ -453,7 +466,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private void Begin()
     {
-        Recovered(Role.Branches.Where(b => b.IsInDoubt || b.State == BranchState.Finishing).Select(b => b.Transaction.Id).ToHashSet());
+        var known = Role.Branches.Where(b => b.IsInDoubt || b.State == BranchState.Finishing).Select(b => b.Transaction.Id).ToHashSet();
+        if (_isOneJournal)
+            Checks.RunHook(nameof(Recovered), () => Recovered(known));
+        else
+            Recovered(known); // it restores the resource, without which no decision can be carried out
         Role.Start(Clock.Now, Output);
         if (_isOneJournal) // otherwise only the rival can undo what it has prepared
             _owners.RefuseRivals(Clock.Now, Output);

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Internals;
 using Akka.Event;
 using Akka.Persistence;
@@ -48,6 +49,20 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         {
             log.Warning("{0} refuses transaction {1}: {2} ({3} in {4})", Id, id, cause.Message, cause.GetType().Name,
                 $"{cause.TargetSite?.DeclaringType?.Name}.{cause.TargetSite?.Name}");
+        }
+    }
+
+    /// <summary>Runs code of the application that only reacts to the state. A restart for its failure would delay transactions.</summary>
+    public void RunHook(string name, Action hook)
+    {
+        try
+        {
+            hook();
+        }
+        catch (Exception failure) when (failure is not (InvariantException or EntityStateException))
+        {
+            if (_logLimit.TryPass($"failure of {name}", Id))
+                log.Error(failure, "{0} of {1} threw an exception, and is not repeated. Its transactions are not affected.", name, Id);
         }
     }
 

@@ -8,12 +8,17 @@ internal sealed class StateTrial<TState>(IEntityActor<TState> actor, Participant
     : ITrial<TState>
 {
     private StateFold<TState> _fold = copy();
+    private Refusal? _refusal;
 
     public Vote Check(object operation, out string? reason)
     {
-        (var vote, reason) = Try((state, argument) => (actor.Check(state, argument, out var given), given), operation);
+        (var vote, _refusal) = Try((state, argument) => (actor.Check(state, argument, out var given), given), operation);
+        reason = _refusal?.Reason;
         return vote;
     }
+
+    public (bool IsFinal, Operation? Value) DescribeRefusal(Transaction transaction) =>
+        (_refusal?.IsFinal != false, wiring.WriteResult(transaction, _refusal?.Value));
 
     public TState Apply(Func<object> operation) => Try(state => actor.Apply(state, operation()));
 

@@ -27,8 +27,12 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private readonly EntitySnapshots<TState> _snapshots;
     private readonly OperationAdapters _adapters;
 
+    // Without an override, no operation is deserialized for the hook.
+    private readonly bool _hasHook;
+
     // The argument of the running call of the application, whose code may use the property State instead.
     private (bool IsSet, TState State) _argument;
+    private Refusal? _refusal;
     private Type? _ignoredEvent;
     private bool _hasPersisted;
 
@@ -44,6 +48,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _code = new EntityCode<TState>(this, Wiring, Checks, _adapters);
         _core = new EntityCore<TState>(Role, _code, initial);
         _snapshots = new EntitySnapshots<TState>(this, _code, Wiring, new JournalScan(Context, this), Context.GetLogger());
+        _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
@@ -96,7 +101,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Checks, without side effects, whether an operation is possible. It must stay possible while its keys are held.</summary>
     /// <param name="state">The state, including changes that are not yet durable.</param>
     /// <param name="operation">The operation.</param>
-    /// <param name="reason">The reason for a no vote.</param>
+    /// <param name="reason">The reason for a no vote. To tell the caller more, return <see cref="Refuse"/>.</param>
     protected abstract Vote Check(TState state, object operation, out string? reason);
 
     /// <summary>
@@ -112,6 +117,29 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <param name="state">The state after the operation.</param>
     /// <param name="operation">The operation.</param>
     protected virtual object? ResultOf(TState state, object operation) => null;
+
+    /// <summary>
+    /// Called when a committed operation or a <see cref="TryChange"/> is durable, and <see cref="State"/> has its effect. Notify
+    /// subscribers or start a timer here. It is not called in recovery, for an abort, or for a read. An exception is only logged.
+    /// </summary>
+    /// <remarks>
+    /// A crash can skip the call. So restart timers in <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/>
+    /// for work that must not be lost.
+    /// </remarks>
+    /// <param name="committed">The operation, and its transaction.</param>
+    protected virtual void OnCommitted(CommittedOperation committed)
+    {
+    }
+
+    /// <summary>Returns a no vote for <see cref="Check"/>, which can carry a value, or leave the request's id unused.</summary>
+    /// <param name="refusal">What the caller learns.</param>
+    /// <param name="reason">The parameter of <see cref="Check"/>.</param>
+    protected Vote Refuse(Refusal refusal, out string reason)
+    {
+        ArgumentNullException.ThrowIfNull(refusal);
+        (_refusal, reason) = (refusal, refusal.Reason);
+        return Vote.No;
+    }
 
     /// <summary>
     /// Returns the state after an event that another persistent actor has stored under this persistence id. Override it when you convert
@@ -156,6 +184,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         Store(change, () =>
         {
             _core.Written(id: null);
+            if (_hasHook)
+                Checks.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(Read(change.Operation))));
             done();
         });
         return true;
@@ -179,8 +209,16 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     private protected sealed override void Expect(FinishBranch finish) => _core.Expect(finish);
 
-    // The operation is not read: an aborted one may be unreadable.
-    private protected sealed override void Do(FinishBranch finish) => Finish(finish.Transaction.Id, finish.Operation, finish.Decision);
+    private protected sealed override void Do(FinishBranch finish)
+    {
+        // The operation is not read: an aborted one may be unreadable.
+        Finish(finish.Transaction.Id, finish.Operation, finish.Decision);
+        if (_hasHook && finish is { Decision: Decision.Commit, IsReadOnly: false, Transaction: var transaction })
+        {
+            Checks.RunHook(nameof(OnCommitted),
+                () => OnCommitted(CommittedOperation.Of(Read(finish.Operation), transaction, finish.Request)));
+        }
+    }
 
     private protected sealed override object ForJournal(IEvent stored) =>
         stored is Prepared or BranchDecided or Changed && EventTags is { Count: > 0 } tags ? new Tagged(stored, tags) : stored;
@@ -229,9 +267,13 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);
 
-    Vote IEntityActor<TState>.Check(TState state, object operation, out string? reason)
+    Vote IEntityActor<TState>.Check(TState state, object operation, out Refusal? refusal)
     {
-        (var vote, reason) = WithState(state, () => (Check(state, operation, out var given), given));
+        _refusal = null;
+        var (vote, reason) = WithState(state, () => (Check(state, operation, out var given), given));
+
+        // An override may replace the refusal of its base class with another reason, to which the value does not belong.
+        refusal = _refusal?.Reason == reason ? _refusal : reason is null ? null : new Refusal(reason);
         return vote;
     }
 

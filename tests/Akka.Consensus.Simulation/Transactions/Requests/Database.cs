@@ -59,7 +59,8 @@ internal sealed class Database(RoleHost host, Prng random, long workMax) : Resou
             return;
         }
 
-        core.Reject(now, id, Random.Pick([AbortCause.Refused, AbortCause.Failed, AbortCause.Conflict]), $"{id} is rolled back", effects);
+        var cause = Random.Pick([AbortCause.Refused, AbortCause.Precondition, AbortCause.Failed, AbortCause.Conflict]);
+        core.Reject(now, id, cause, $"{id} is rolled back", effects, RequestOracles.RefusalBy(Host.Address.Name));
         Close(id);
         Grant();
     }

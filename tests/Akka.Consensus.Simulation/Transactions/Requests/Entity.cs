@@ -81,6 +81,9 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
             return reason is not null ? Vote.No : access.IsWrite ? Vote.Yes : Vote.ReadOnly;
         }
 
+        public (bool IsFinal, Operation? Value) DescribeRefusal(Transaction transaction) =>
+            (entity.Random.Percent(50), RequestOracles.RefusalBy(entity.Host.Address.Name));
+
         public WriteHistory Apply(Func<object> operation) => state.Write(default, (Access)operation());
 
         public Operation? Run(Participant branch, Func<object> operation, bool isWrite)

@@ -26,6 +26,9 @@ internal sealed class RequestOracles(Bank bank) : Observer
 
     private World World => bank.World;
 
+    /// <summary>The value of each refusal by a participant.</summary>
+    public static Operation RefusalBy(string participant) => new(1, participant, Value.Of("refused"));
+
     public void Began(Call call)
     {
         call.Start = World.Schedule.Now;
@@ -116,6 +119,8 @@ internal sealed class RequestOracles(Bank bank) : Observer
             "a result is not that of a committed attempt",
         Step.Aborted or Step.Mismatch when call.Attempts.Exists(IsCommitted) => "it has committed",
         Step.Aborted { Abort.Cause: AbortCause.None or AbortCause.Conflict or AbortCause.Repeated } => "no caller must see that cause",
+        Step.Aborted { Abort: { Cause: AbortCause.Refused or AbortCause.Precondition } refusal }
+            when refusal.Value?.Manifest != call.Request.Parts[refusal.Participant!.Value].Participant => "its value is not the refusal's",
         Step.Aborted { Abort.Cause: AbortCause.Timeout } when !HasPassed(call.Start, call.Timeout) => "it has time left",
         Step.Mismatch when _byKey[call.Request.Key].TrueForAll(other => other.Request == call.Request) => "the id was not reused",
         Step.Mismatch { First: Step.Committed } when !_byKey[call.Request.Key].Exists(other => other.Attempts.Exists(IsCommitted)) =>
