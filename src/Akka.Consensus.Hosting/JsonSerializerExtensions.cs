@@ -1,0 +1,87 @@
+using System.Reflection;
+using System.Text.Json;
+using Akka.Actor;
+using Akka.Consensus.Serialization;
+using Akka.Hosting;
+using Akka.Serialization;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>Serializes the application's operations, results, states and messages with System.Text.Json.</summary>
+public static class JsonSerializerExtensions
+{
+    private const int LastOfAkka = 40;
+
+    // Akka.Consensus.Replication registers its serializer only when the maps start.
+    private const int OfMaps = 2712;
+
+    /// <summary>
+    /// Binds System.Text.Json to the types that implement a marker interface. The serializer reads no other type, so it can be combined
+    /// with <see cref="HardeningExtensions.WithHardenedSerialization"/>. A type is stored under its simple name, or under its
+    /// <see cref="JsonManifestAttribute"/>. The host fails to start if two types have the same name, or if the identifier is taken.
+    /// </summary>
+    /// <typeparam name="TMarker">The marker interface. Generic types that implement it cannot be serialized.</typeparam>
+    /// <param name="builder">The ActorSystem's builder.</param>
+    /// <param name="identifier">The serializer's id. Journals store it, so never change it. 0 to 40, 2711 and 2712 are reserved.</param>
+    /// <param name="options">Null for the defaults of System.Text.Json. Later releases must still read what these options write.</param>
+    /// <param name="assemblies">Further assemblies with such types. The marker's own assembly is always searched.</param>
+    public static AkkaConfigurationBuilder WithJsonSerializer<TMarker>(this AkkaConfigurationBuilder builder, int identifier,
+        JsonSerializerOptions? options = null, params Assembly[] assemblies)
+        where TMarker : class
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(assemblies);
+        var marker = typeof(TMarker);
+        if (!marker.IsInterface)
+            throw new ConsensusConfigurationException($"{marker} is not an interface. Pass a marker interface to WithJsonSerializer.");
+        if (identifier is (>= 0 and <= LastOfAkka) or ConsensusSerializer.Id or OfMaps)
+        {
+            throw new ConsensusConfigurationException($"The serializer id {identifier} for {marker} is reserved. Akka.NET uses 0 to "
+                + $"{LastOfAkka}, and Akka.Consensus uses {ConsensusSerializer.Id} and {OfMaps}. Choose another id, such as 7001.");
+        }
+
+        var manifests = new JsonManifests(marker, assemblies);
+        var copy = options is null ? JsonSerializerOptions.Default : new JsonSerializerOptions(options);
+        return builder
+            .WithCustomSerializer($"json-{identifier}", [marker], system => new MarkedJsonSerializer(system, identifier, manifests, copy))
+            .StartActors((system, _) => RequireNoClash((ExtendedActorSystem)system, identifier, manifests));
+    }
+
+    /// <summary>Akka lets one serializer replace another, and which one wins can differ between processes.</summary>
+    private static void RequireNoClash(ExtendedActorSystem system, int identifier, JsonManifests manifests)
+    {
+        foreach (var other in SerializersOf(system))
+        {
+            var others = (other as MarkedJsonSerializer)?.Manifests;
+            if (others == manifests)
+                continue;
+            if (other.Identifier == identifier)
+            {
+                var owner = others is null ? $"{other.GetType()}" : $"the JSON serializer for {others.Marker}";
+                throw new ConsensusConfigurationException($"The serializer id {identifier} for {manifests.Marker} is taken by {owner}. "
+                    + "Choose another id, or remove that serializer if this one replaces it.");
+            }
+
+            if (others?.Types.FirstOrDefault(manifests.Marker.IsAssignableFrom) is { } shared)
+            {
+                throw new ConsensusConfigurationException($"{shared} implements both {manifests.Marker} and {others.Marker}, which have "
+                    + "separate JSON serializers. Let it implement only one of them.");
+            }
+        }
+    }
+
+    /// <summary>Akka does not list its serializers, so they are created again in the way that Akka creates them.</summary>
+    private static IEnumerable<Serializer> SerializersOf(ExtendedActorSystem system)
+    {
+        var config = system.Settings.Config;
+        var settings = config.GetConfig("akka.actor.serialization-settings");
+        var configured =
+            from entry in config.GetConfig("akka.actor.serializers").AsEnumerable()
+            let type = Type.GetType(entry.Value.GetString())
+            where type is not null
+            let arguments = settings?.GetConfig(entry.Key) is { IsEmpty: false } own ? [system, own] : new object[] { system }
+            select (Serializer)Activator.CreateInstance(type, arguments)!;
+        var inCode = system.Settings.Setup.Get<SerializationSetup>().Value.CreateSerializers(system);
+        return inCode.Select(details => details.Serializer).Concat(configured);
+    }
+}
