@@ -226,6 +226,9 @@ internal class ParticipantRole : IRole
     public void AwaitOthers(TimeSpan now, TransactionId id, string reason, Effects effects) =>
         _scheduler.AwaitOthers(now, id, reason, effects);
 
+    /// <inheritdoc cref="AttemptScheduler.FindWait"/>
+    public QueueWait? FindWait(Participant branch) => _scheduler.FindWait(branch);
+
     /// <summary>The application has prepared its operation, or refuses it.</summary>
     /// <remarks>
     /// With <c>holdsReads</c>, and in an attempt, a read-only participant stays until the decision, even if the protocol would let it

@@ -76,6 +76,28 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
             Run(now, claim, effects);
     }
 
+    /// <summary>What a queued attempt waits for; null if it does not wait. The cost grows with the length of the queue.</summary>
+    public QueueWait? FindWait(Participant branch)
+    {
+        if (branch.Claim is not { IsRunning: false } claim)
+            return null;
+        var holders = HoldersFor(claim).Distinct().ToList();
+        if (holders.Find(holder => holder.Request?.Key == branch.Request!.Key) is { } earlier)
+            return new QueueWait(QueueWaitKind.SameRequest, earlier.Transaction.Id);
+        if (holders.MinBy(holder => holder.Since)?.Transaction.Id is { } first)
+        {
+            var key = claim.Keys.FirstOrDefault(key => HoldersOf(key).Contains(first));
+            var count = key is null ? holders.Count : HoldersOf(key).Intersect(holders.Select(holder => holder.Transaction.Id)).Count();
+            return new QueueWait(QueueWaitKind.Holder, first, key, Others: count - 1);
+        }
+
+        return Queue.FindAhead(claim) is { } ahead
+            ? new QueueWait(QueueWaitKind.Queue, ahead.Branch.Transaction.Id, claim.Keys.Intersect(ahead.Keys).FirstOrDefault())
+            : null;
+
+        IEnumerable<TransactionId> HoldersOf(string key) => role.Keys.HoldersOf(key, mayShare: !claim.IsWrite);
+    }
+
     private bool MustWait(Claim claim) => HoldersFor(claim).Any() || Queue.FindAhead(claim) is not null;
 
     private IEnumerable<Participant> HoldersFor(Claim claim)
