@@ -41,9 +41,9 @@ public sealed partial class EntityStateSpec
         Task<object?[]> ResumeAtEachAsync() =>
             Task.WhenAll(events.Select(e => new CommittedOperations(System).ReadAsync(e.PersistenceId, e.SequenceNr, e.Event)));
 
-        Task ProjectAsync(Offset start) => Samples.ProjectAsync(System, journal, start, (_, operation, offset) =>
+        Task ProjectAsync(Offset start) => Samples.ProjectAsync(System, start, (_, committed, offset) =>
         {
-            tagged.Add((((Move)operation).Amount, offset));
+            tagged.Add((((Move)committed.Operation).Amount, offset));
             return Task.CompletedTask;
         }).WaitAsync(Patience);
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;
 
@@ -8,13 +9,17 @@ namespace Akka.Consensus.Transactions;
 /// Finds the committed operations in the events that a query of Akka.Persistence.Query returns. Create one for each run of a query, and
 /// pass it the events in order. The query may begin at any offset, and may cover many entities.
 /// </summary>
-/// <param name="system">An ActorSystem with the entities' journal and serializers.</param>
+/// <remarks>
+/// The process need not be a member of the cluster. If it runs nothing else of Akka.Consensus, create this object before the read journal,
+/// because it registers the serializer of the events. Or add <see cref="Consensus.DefaultConfig"/> to the configuration.
+/// </remarks>
+/// <param name="system">An ActorSystem with the entities' journal and the serializers of their operations.</param>
 /// <param name="journalPluginId">The entities' write journal; empty for the default one.</param>
 public sealed class CommittedOperations(ActorSystem system, string journalPluginId = "")
 {
     private const int EventsPerRead = 100;
 
-    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)(system ?? throw new ArgumentNullException(nameof(system)));
+    private readonly ExtendedActorSystem _system = WithSerializer(system);
     private readonly ConcurrentDictionary<(string, TransactionId), Prepared> _undecided = [];
 
     /// <summary>Returns the operation that an event has applied, by a commit or by <c>TryChange</c>; null for any other event.</summary>
@@ -24,6 +29,12 @@ public sealed class CommittedOperations(ActorSystem system, string journalPlugin
     /// <param name="cancellationToken">Cancels the wait for the journal, which is read if the vote precedes the query's offset.</param>
     /// <exception cref="InvalidOperationException">The event with the operation was deleted.</exception>
     public async Task<object?> ReadAsync(string persistenceId, long sequenceNr, object storedEvent,
+        CancellationToken cancellationToken = default) =>
+        (await ReadCommittedAsync(persistenceId, sequenceNr, storedEvent, cancellationToken).ConfigureAwait(false))?.Operation;
+
+    /// <summary>Like <see cref="ReadAsync"/>, and also returns the id of the operation's transaction.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task<CommittedOperation?> ReadCommittedAsync(string persistenceId, long sequenceNr, object storedEvent,
         CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
@@ -31,7 +42,7 @@ public sealed class CommittedOperations(ActorSystem system, string journalPlugin
         switch (storedEvent)
         {
             case Changed changed:
-                return Operations.Read(_system, changed.Operation);
+                return new CommittedOperation(Operations.Read(_system, changed.Operation));
             case Prepared prepared:
                 _undecided[(persistenceId, prepared.Transaction.Id)] = prepared;
                 return null;
@@ -40,10 +51,30 @@ public sealed class CommittedOperations(ActorSystem system, string journalPlugin
                 if (decided.Decision != Decision.Commit)
                     return null;
                 vote ??= await FindVoteAsync(persistenceId, sequenceNr, decided.Id, cancellationToken).ConfigureAwait(false);
-                return vote.IsReadOnly ? null : Operations.Read(_system, vote.Operation);
+                return vote.IsReadOnly
+                    ? null
+                    : CommittedOperation.Of(Operations.Read(_system, vote.Operation), vote.Transaction, vote.Request);
             default:
                 return null;
         }
+    }
+
+    private static ExtendedActorSystem WithSerializer(ActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        if (system.Settings.Config.HasPath("akka.actor.serializers.akka-consensus"))
+            return (ExtendedActorSystem)system;
+
+        // A journal plugin may keep the serializers that the system had when the plugin started.
+        if (system.HasExtension<PersistenceExtension>())
+        {
+            system.ConsensusLog().Warning("Akka.Persistence was started before the serializer of Akka.Consensus was registered. If a query "
+                + "fails with 'Cannot find serializer with id [2711]', create CommittedOperations before the read journal, or add "
+                + "Consensus.DefaultConfig() to the ActorSystem's configuration.");
+        }
+
+        system.Settings.InjectTopLevelFallback(ReferenceConfig.Read());
+        return (ExtendedActorSystem)system;
     }
 
     private async Task<Prepared> FindVoteAsync(string persistenceId, long decidedAt, TransactionId id, CancellationToken cancellationToken)
