@@ -215,7 +215,8 @@ public sealed partial class AtomicCommit
         Step.Committed commit => new Committed { Results = new TransactionResults(_system, request.Participants, commit.Results) },
         Step.Aborted aborted => TransactionResults.AbortOf(_system, aborted.Abort, request.Participants),
         Step.Forgotten => new Forgotten(request.Id),
-        Step.Mismatch mismatch => throw TransactionIdReusedException.Of(request.Id, OutcomeOf(request, mismatch.First)!),
+        Step.Mismatch mismatch =>
+            throw TransactionIdReusedException.Of(request.Id, OutcomeOf(request, mismatch.First)!, request.Participants),
         _ => null,
     };
 }

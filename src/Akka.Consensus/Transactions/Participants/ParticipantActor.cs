@@ -335,9 +335,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Writes an event to the journal.</summary>
     private protected void Store(IEvent stored, Action? done = null) => _effects.Store(stored, done);
 
-    private protected void Reject(TransactionId id, AbortCause cause, string? reason)
+    private protected void Reject(TransactionId id, AbortCause cause, string? reason, Operation? value = null)
     {
-        Role.Reject(Clock.Now, id, cause, reason, Output);
+        Role.Reject(Clock.Now, id, cause, reason, Output, value);
         Execute();
     }
 
@@ -477,7 +477,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Execute();
     }
 
-    private void Answer(TransactionId id, Vote vote, string? reason, Operation? result)
+    private protected void Answer(TransactionId id, Vote vote, string? reason, Operation? result)
     {
         Role.Answer(Clock.Now, id, vote, reason, Output, holdsReads: false, result);
         Execute();

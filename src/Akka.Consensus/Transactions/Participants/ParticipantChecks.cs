@@ -87,6 +87,11 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         $"Transaction {id} was committed, but the journal of {Id} has lost its vote. Check that the operation was applied, and that "
         + "the journal is durable and the same on all nodes. Then restart this process to end the report.");
 
+    /// <summary>The actors take the database from each other at each restart, so a recovery must not end the report.</summary>
+    public void ReportDuplicate() => LogAndReport($"{Id}\nduplicate",
+        $"The PostgreSQL participant {Id} runs more than once, and only the actor that started last can vote. Replace the actors on all "
+        + "nodes with one cluster singleton, which WithPostgresParticipant starts. This report ends when this process restarts.");
+
     /// <summary>Another name alone is no problem: an actor may have a new address, and a region a new name.</summary>
     public void CheckOwners(VoteOwners owners)
     {

@@ -7,10 +7,14 @@ using Akka.Event;
 
 namespace Akka.Consensus.Transactions.Postgres;
 
+/// <summary>Runs the statements of an operation. Without a refusal, the vote is yes.</summary>
+internal delegate Task<(Refusal? Refusal, object? Result)> SqlOperation(DbTransaction transaction, object operation,
+    CancellationToken abort);
+
 /// <summary>
 /// A PostgreSQL database as a participant. Each operation runs in a database transaction, which is prepared (<c>PREPARE TRANSACTION</c>)
 /// before the vote, and committed or rolled back after the decision. The server must allow prepared transactions: see
-/// <see cref="CheckAsync"/>.
+/// <see cref="CheckAsync"/>. With Akka.Hosting, start it with <c>WithPostgresParticipant</c>, which makes it a cluster singleton.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -53,7 +57,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Actors.LogLimit _logLimit = Actors.LogLimit.Of(Context.System);
     private readonly DbDataSource _database;
-    private readonly Func<DbTransaction, object, CancellationToken, Task<string?>> _execute;
+    private readonly SqlOperation _execute;
     private readonly PreparedTransactions _prepared;
     private readonly Dictionary<TransactionId, CancellationTokenSource> _preparing = [];
     private readonly Dictionary<TransactionId, string> _names = [];
@@ -67,6 +71,11 @@ public sealed partial class PostgresParticipant : ParticipantActor
     /// <summary>Creates a participant. Use <see cref="Props"/> instead.</summary>
     public PostgresParticipant(string persistenceId, DbDataSource database,
         Func<DbTransaction, object, CancellationToken, Task<string?>> execute)
+        : this(persistenceId, database, WithoutResult(execute))
+    {
+    }
+
+    private PostgresParticipant(string persistenceId, DbDataSource database, SqlOperation execute)
     {
         PersistenceId = persistenceId;
         _database = database;
@@ -95,6 +104,9 @@ public sealed partial class PostgresParticipant : ParticipantActor
         return Supervised(Akka.Actor.Props.Create(() => new PostgresParticipant(persistenceId, database, execute))
             .WithDeploy(Deploy.Local));
     }
+
+    internal static Props PropsFor(string persistenceId, DbDataSource database, SqlOperation execute) =>
+        Supervised(Akka.Actor.Props.CreateBy(new Producer(persistenceId, database, execute)).WithDeploy(Deploy.Local));
 
     /// <summary>
     /// Throws if the server's configuration prevents prepared transactions. Call it when the application starts. A participant on such a
@@ -155,7 +167,9 @@ public sealed partial class PostgresParticipant : ParticipantActor
 
         var abort = new CancellationTokenSource();
         _preparing.Add(id, abort);
-        InBackground(() => PrepareAsync(name, operation, abort.Token), preparation => OnPrepared(id, name, preparation));
+        var branch = Role.Find(id)!;
+        var (transaction, returnsResult) = (branch.Transaction, branch.Request is not null);
+        InBackground(() => PrepareAsync(name, operation, transaction, returnsResult, abort.Token), done => OnPrepared(id, name, done));
     }
 
     /// <inheritdoc/>
@@ -226,7 +240,8 @@ public sealed partial class PostgresParticipant : ParticipantActor
         }
     }
 
-    private async Task<Preparation> PrepareAsync(string name, object operation, CancellationToken abort)
+    private async Task<Preparation> PrepareAsync(string name, object operation, Transaction transaction, bool returnsResult,
+        CancellationToken abort)
     {
         try
         {
@@ -237,13 +252,26 @@ public sealed partial class PostgresParticipant : ParticipantActor
             return new Preparation(cancelled.Message, MayBeLeft: false);
         }
 
+        (Refusal? Refusal, Operation? Value) vote = default;
         try
         {
-            return await _prepared.PrepareAsync(name, transaction => _execute(transaction, operation, abort), abort).ConfigureAwait(false);
+            var preparation = await _prepared.PrepareAsync(name, ExecuteAsync, abort).ConfigureAwait(false);
+            var isRefused = preparation.Cause == AbortCause.Refused;
+            if (isRefused && !vote.Refusal!.IsFinal)
+                preparation = preparation with { Cause = AbortCause.Precondition };
+            return isRefused || preparation.Refusal is null ? preparation with { Value = vote.Value } : preparation;
         }
         finally
         {
             _preparers.Release();
+        }
+
+        // The value is serialized before PREPARE TRANSACTION, so that a failure leaves nothing prepared.
+        async Task<string?> ExecuteAsync(DbTransaction inDatabase)
+        {
+            var (refusal, result) = await _execute(inDatabase, operation, abort).ConfigureAwait(false);
+            vote = (refusal, Wiring.WriteResult(transaction, refusal?.Value ?? (returnsResult ? result : null)));
+            return refusal is null ? null : refusal.Reason ?? "";
         }
     }
 
@@ -255,20 +283,31 @@ public sealed partial class PostgresParticipant : ParticipantActor
         {
             _mustBePrepared.Add(name);
             _names[id] = name;
-            CastVote(id, Vote.Yes);
+            Answer(id, Vote.Yes, reason: null, preparation.Value);
             return;
         }
 
+        ReportIfDuplicate(preparation.HasSuccessor);
         if (preparation.MayBeLeft)
             Undo(name, () => Finished(id));
         if (isAwaited)
-            Reject(id, preparation.Cause, Shorten(preparation.Refusal!));
+            Reject(id, preparation.Cause, Shorten(preparation.Refusal!), preparation.Value);
         else if (!preparation.MayBeLeft)
             Finished(id);
 
         // A former instance that was paused during its start has taken the database, but not the journal. A restart takes it back.
         if (preparation.Refusal == PreparedTransactions.Superseded && Role.StableName is not null)
             WhenDurable(() => throw new WorkFailedException(new InvalidOperationException(preparation.Refusal)));
+    }
+
+    /// <summary>
+    /// A plain actor stops before it restarts, so a successor that it sees is a second actor. A singleton may be a former instance that was
+    /// paused, which Akka stops.
+    /// </summary>
+    private void ReportIfDuplicate(bool hasSuccessor)
+    {
+        if (hasSuccessor && Role.StableName is null)
+            Checks.ReportDuplicate();
     }
 
     /// <summary>Rolls back a prepared transaction that got no yes vote.</summary>
@@ -315,8 +354,12 @@ public sealed partial class PostgresParticipant : ParticipantActor
             + "only in part. The log names the transaction. Repair the data, and then restart this process.", degrades: true);
     }
 
-    private void Sweep() =>
+    private void Sweep()
+    {
         InBackground(() => UntilDoneAsync("list its prepared transactions", () => _prepared.ListAsync(_stopping.Token)), Sweep);
+        InBackground(() => UntilDoneAsync("look for another instance", () => _prepared.HasSuccessorAsync(_stopping.Token)),
+            ReportIfDuplicate);
+    }
 
     /// <summary>Rolls back transactions that an earlier incarnation prepared without a vote: the journal does not know them.</summary>
     private void Sweep(IReadOnlyList<string> found)
@@ -354,6 +397,22 @@ public sealed partial class PostgresParticipant : ParticipantActor
 
     private static string Shorten(string reason) =>
         reason.Length <= MaxReasonLength ? reason : Core.Support.PlainText.Shorten(reason, MaxReasonLength) + "...";
+
+    private static SqlOperation WithoutResult(Func<DbTransaction, object, CancellationToken, Task<string?>> execute) =>
+        async (transaction, operation, abort) =>
+            (await execute(transaction, operation, abort).ConfigureAwait(false) is { } reason ? new Refusal(reason) : null, null);
+
+    // Props.Create calls only public constructors.
+    private sealed class Producer(string persistenceId, DbDataSource database, SqlOperation execute) : IIndirectActorProducer
+    {
+        public Type ActorType => typeof(PostgresParticipant);
+
+        public ActorBase Produce() => new PostgresParticipant(persistenceId, database, execute);
+
+        public void Release(ActorBase actor)
+        {
+        }
+    }
 
     private sealed class SweepTime
     {

@@ -11,7 +11,14 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// <param name="Refusal">Why the transaction was not prepared; null if it was.</param>
 /// <param name="MayBeLeft">Whether a prepared transaction may remain in the database, from this attempt or an earlier one.</param>
 /// <param name="Cause">The kind of the refusal.</param>
-internal readonly record struct Preparation(string? Refusal, bool MayBeLeft, AbortCause Cause = AbortCause.Failed);
+internal readonly record struct Preparation(string? Refusal, bool MayBeLeft, AbortCause Cause = AbortCause.Failed)
+{
+    /// <summary>The operation's result, or the value of its refusal.</summary>
+    public Operation? Value { get; init; }
+
+    /// <summary>Whether the attempt was refused because a later incarnation has begun.</summary>
+    public bool HasSuccessor { get; init; }
+}
 
 /// <summary>The prepared transactions of one participant in a PostgreSQL database. Thread-safe.</summary>
 /// <remarks>
@@ -155,10 +162,29 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         catch (Exception failure)
         {
             // A serialization failure, a deadlock, or a lock that is not available.
-            var cause = failure is DbException { SqlState: "40001" or "40P01" or "55P03" } ? AbortCause.Conflict : AbortCause.Failed;
-            return new Preparation(attempt.IsSent ? Explain(failure) : failure.Message, attempt.IsSent, cause);
+            var ofDatabase = FindDatabaseError(failure);
+            var cause = ofDatabase is { SqlState: "40001" or "40P01" or "55P03" } ? AbortCause.Conflict : AbortCause.Failed;
+            var reason = ofDatabase is null || ofDatabase == failure ? failure.Message : $"{failure.Message} ({ofDatabase.Message})";
+            return new Preparation(attempt.IsSent ? Explain(failure) : reason, attempt.IsSent, cause);
         }
     }
+
+    /// <summary>Whether a later incarnation has begun.</summary>
+    /// <exception cref="DbException">The database cannot be reached.</exception>
+    public async Task<bool> HasSuccessorAsync(CancellationToken cancellation)
+    {
+        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        await using (connection.ConfigureAwait(false))
+            return await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
+    }
+
+    // After a restore of the database, the count can also be lower than this incarnation.
+    private async Task<bool> HasSuccessorAsync(DbConnection connection, CancellationToken cancellation) =>
+        await ScalarAsync(connection, ReadIncarnation, cancellation).ConfigureAwait(false) as long? > Incarnation;
+
+    // EF Core wraps the database's exception in its own.
+    private static DbException? FindDatabaseError(Exception? failure) =>
+        failure is null ? null : failure as DbException ?? FindDatabaseError(failure.InnerException);
 
     // By compare-and-set, and durably. A statement that timed out may still arrive, and must not replace the incarnation of its retry.
     private async Task<long> CountIncarnationAsync(DbConnection connection, CancellationToken cancellation)
@@ -187,7 +213,11 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         // Before the transaction begins: the operation may set the isolation level, which must precede any query in the transaction.
         var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadIncarnation}) = {Volatile.Read(ref _incarnation)}";
         if (await ScalarAsync(connection, roleIfLatest, cancellation).ConfigureAwait(false) is not string role)
-            return new Preparation(Superseded, MayBeLeft: false, AbortCause.None);
+        {
+            var hasSuccessor = await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
+            return new Preparation(Superseded, MayBeLeft: false, AbortCause.None) { HasSuccessor = hasSuccessor };
+        }
+
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
@@ -272,7 +302,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         {
             var find = $"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'";
             return await ScalarAsync(connection, find, cancellation).ConfigureAwait(false) is null
-                && (await ScalarAsync(connection, ReadIncarnation, cancellation).ConfigureAwait(false) as long? ?? 0) <= Incarnation;
+                && !await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
         }
     }
 

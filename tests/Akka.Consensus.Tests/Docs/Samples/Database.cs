@@ -1,24 +1,33 @@
-// Packages: Akka.Consensus, Npgsql
-using Akka.Actor;
-using Akka.Consensus.Transactions.Postgres;
+// Packages: Akka.Consensus.Hosting, Npgsql
+using System.Data.Common;
+using Akka.Consensus.Hosting;
+using Akka.Hosting;
 using Npgsql;
 
 namespace Manual;
 
 internal static partial class Samples
 {
-    public static IActorRef Database(ActorSystem system, NpgsqlDataSource database)
+    // sample begin
+    public sealed record WriteInvoice(string Customer) : IShopData;
+    public sealed record InvoiceNumber(long Value) : IShopData;
+
+    public sealed class Invoices : IPostgresHandler         // its constructor can take scoped services
     {
-        // sample begin
-        IActorRef orders = system.ActorOf(PostgresParticipant.Props("orders-db", database, async (transaction, operation, stop) =>
+        public async Task<PostgresVote> ExecuteAsync(DbTransaction transaction, object operation, CancellationToken cancellationToken)
         {
-            await using var update = new NpgsqlCommand(
-                "UPDATE stock SET left_over = left_over - 1 WHERE article = @article AND left_over > 0",
+            var customer = ((WriteInvoice)operation).Customer;
+            await using var insert = new NpgsqlCommand(
+                "INSERT INTO invoices (customer) SELECT name FROM customers WHERE name = @customer RETURNING number",
                 (NpgsqlConnection)transaction.Connection!, (NpgsqlTransaction)transaction);
-            update.Parameters.AddWithValue("article", operation);
-            return await update.ExecuteNonQueryAsync(stop) == 1 ? null : $"{operation} is sold out";    // null: it can be committed
-        }), "orders-db");
-        // sample end
-        return orders;
+            insert.Parameters.AddWithValue("customer", customer);
+            return await insert.ExecuteScalarAsync(cancellationToken) is long number
+                ? PostgresVote.Yes(new InvoiceNumber(number))
+                : PostgresVote.No($"{customer} is not a customer");
+        }
     }
+
+    public static void AddInvoices(AkkaConfigurationBuilder akka, NpgsqlDataSource database) =>
+        akka.WithPostgresParticipant<Invoices>("invoices", database);       // on every replica
+    // sample end
 }
