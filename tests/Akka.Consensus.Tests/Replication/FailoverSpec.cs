@@ -9,6 +9,7 @@ using Akka.Consensus.Replication.Primary;
 using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Transactions;
 using Xunit;
+using Refusal = Akka.Consensus.Replication.Wire.Refusal;
 
 namespace Akka.Consensus.Tests.Replication;
 

@@ -7,6 +7,7 @@ using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions;
 using Akka.Persistence.Sql;
 using Xunit;
+using Refusal = Akka.Consensus.Replication.Wire.Refusal;
 
 namespace Akka.Consensus.Tests.Replication;
 
