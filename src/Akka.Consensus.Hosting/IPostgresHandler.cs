@@ -23,10 +23,10 @@ public interface IPostgresHandler
 /// <summary>The vote of an <see cref="IPostgresHandler"/>.</summary>
 public sealed class PostgresVote
 {
-    private PostgresVote(Refusal? refusal, object? result) => (Refusal, Result) = (refusal, result);
+    private PostgresVote(ParticipantRefusal? refusal, object? result) => (Refusal, Result) = (refusal, result);
 
     /// <summary>The refusal of a no vote; null for a yes vote.</summary>
-    public Refusal? Refusal { get; }
+    public ParticipantRefusal? Refusal { get; }
 
     /// <summary>The result of a yes vote, if it has one.</summary>
     public object? Result { get; }
@@ -37,9 +37,11 @@ public sealed class PostgresVote
 
     /// <summary>The changes are rolled back, and the transaction is aborted.</summary>
     /// <param name="refusal">What the caller learns.</param>
-    public static PostgresVote No(Refusal refusal) => new(refusal ?? throw new ArgumentNullException(nameof(refusal)), result: null);
+    public static PostgresVote No(ParticipantRefusal refusal) =>
+        new(refusal ?? throw new ArgumentNullException(nameof(refusal)), result: null);
 
     /// <summary>The changes are rolled back, and the transaction is aborted. A repeat with its id is refused too.</summary>
     /// <param name="reason">The <see cref="Aborted.Reason"/>.</param>
-    public static PostgresVote No(string reason) => No(new Refusal(reason ?? throw new ArgumentNullException(nameof(reason))));
+    public static PostgresVote No(string reason) =>
+        No(new ParticipantRefusal(reason ?? throw new ArgumentNullException(nameof(reason))));
 }

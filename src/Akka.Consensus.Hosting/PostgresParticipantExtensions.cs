@@ -59,8 +59,8 @@ public static class PostgresParticipantExtensions
         });
     }
 
-    private static async Task<(Refusal?, object?)> ExecuteAsync<THandler>(IServiceScopeFactory scopes, DbTransaction transaction,
-        object operation, CancellationToken abort)
+    private static async Task<(ParticipantRefusal?, object?)> ExecuteAsync<THandler>(IServiceScopeFactory scopes,
+        DbTransaction transaction, object operation, CancellationToken abort)
         where THandler : class, IPostgresHandler
     {
         var scope = scopes.CreateAsyncScope();

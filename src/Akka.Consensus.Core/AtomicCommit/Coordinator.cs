@@ -38,6 +38,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <inheritdoc cref="Run.MaxSilence"/>
     public TimeSpan MaxSilence { private get; set; }
 
+    /// <inheritdoc cref="Run.TraceParent"/>
+    public string? TraceParent { private get; set; }
+
     /// <summary>Null unless the transaction is an attempt.</summary>
     public DeferredForgets? Forgets { private get; set; }
 
@@ -310,8 +313,12 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     private void SendPrepare(int index, Effects effects)
     {
         var participant = transaction.Participants[index];
-        effects.SendWhenDurable(At(participant),
-            new Prepare(transaction, Operations[index], Request) { Reserves = _reserves, Forgotten = Forgets?.Take(participant) ?? [] });
+        effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[index], Request)
+        {
+            Reserves = _reserves,
+            Forgotten = Forgets?.Take(participant) ?? [],
+            TraceParent = TraceParent,
+        });
     }
 
     private void RepeatInTurn(TimeSpan now, string participant, Effects effects)

@@ -255,6 +255,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         if (run.Request is not null)
         {
             (coordinator.Request, coordinator.MaxSilence, coordinator.Forgets) = (run.Request, run.MaxSilence, _forgets);
+            coordinator.TraceParent = run.TraceParent;
             (coordinator as PaxosCommit.Coordinator)?.Prefer(now, _fastest);
         }
 

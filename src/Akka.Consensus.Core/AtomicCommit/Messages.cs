@@ -71,6 +71,9 @@ internal sealed record Run(ClientId Client, long Number, Transaction Transaction
     /// <summary>An attempt is aborted if a participant does not respond for this long, so that the others release their keys.</summary>
     public TimeSpan MaxSilence { get; init; }
 
+    /// <summary>The W3C context of an attempt's trace, which is only passed on to the participants; null for none.</summary>
+    public string? TraceParent { get; init; }
+
     /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Timeout >= TimeSpan.Zero && Operations.Count == Transaction.Participants.Length
         && Request?.IsSound != false && Command.IsInRange(MaxSilence.Ticks)
@@ -125,6 +128,9 @@ internal sealed record Prepare(Transaction Transaction, Operation Operation, Req
 
     /// <summary>Stands for a <see cref="Forget"/> of each of these earlier attempts.</summary>
     public IReadOnlyList<TransactionId> Forgotten { get; init; } = [];
+
+    /// <inheritdoc cref="Run.TraceParent"/>
+    public string? TraceParent { get; init; }
 }
 
 /// <summary>A participant's vote.</summary>

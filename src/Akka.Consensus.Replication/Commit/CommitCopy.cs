@@ -7,7 +7,6 @@ using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Transactions;
 using Akka.Event;
 using Akka.Persistence;
-using Refusal = Akka.Consensus.Replication.Wire.Refusal;
 
 namespace Akka.Consensus.Replication.Commit;
 

@@ -19,7 +19,13 @@ internal static class TransactionMapping
         {
             Run { Request: { } request } run => new Proto.TransactionMessage
             {
-                RunAttempt = new() { Run = Write(run), Request = RequestMapping.ToProto(request), MaxSilenceTicks = run.MaxSilence.Ticks },
+                RunAttempt = new()
+                {
+                    Run = Write(run),
+                    Request = RequestMapping.ToProto(request),
+                    MaxSilenceTicks = run.MaxSilence.Ticks,
+                    TraceParent = run.TraceParent ?? "",
+                },
             },
             Prepare { Request: { } request } part => new Proto.TransactionMessage
             {
@@ -29,6 +35,7 @@ internal static class TransactionMapping
                     Request = RequestMapping.ToProto(request),
                     Reserves = part.Reserves.Bits,
                     Forgotten = { part.Forgotten.Select(id => id.Value) },
+                    TraceParent = part.TraceParent ?? "",
                 },
             },
             Preparing preparing => new Proto.TransactionMessage { Preparing = ToProto(preparing.Transaction) },
@@ -93,12 +100,14 @@ internal static class TransactionMapping
         {
             Request = RequestMapping.FromProto(from.RunAttempt.Request),
             MaxSilence = TimeSpan.FromTicks(from.RunAttempt.MaxSilenceTicks),
+            TraceParent = from.RunAttempt.TraceParent is [_, ..] parent ? parent : null,
         },
         Body.PrepareAttempt => new Prepare(FromProto(from.PrepareAttempt.Prepare.Transaction),
             FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request))
         {
             Reserves = new AcceptorSet(from.PrepareAttempt.Reserves),
             Forgotten = from.PrepareAttempt.Forgotten.Select(id => new TransactionId(id)).ToArray(),
+            TraceParent = from.PrepareAttempt.TraceParent is [_, ..] parent ? parent : null,
         },
         Body.Preparing => new Preparing(FromProto(from.Preparing)),
         Body.Wound => new Wound(FromProto(from.Wound)),

@@ -217,9 +217,9 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
             await new Samples.Invoices().ExecuteAsync(transaction, new Samples.WriteInvoice("ada"), cancellationToken);
             return ((Samples.WriteInvoice)operation).Customer switch
             {
-                "guard" => PostgresVote.No(new Refusal("stale") { Value = new Samples.InvoiceNumber(7), IsFinal = false }),
+                "guard" => PostgresVote.No(new ParticipantRefusal("stale") { Value = new Samples.InvoiceNumber(7), IsFinal = false }),
                 "bad result" => PostgresVote.Yes(new Version(1, 0)),
-                "bad refusal" => PostgresVote.No(new Refusal("no") { Value = new Version(1, 0) }),
+                "bad refusal" => PostgresVote.No(new ParticipantRefusal("no") { Value = new Version(1, 0) }),
                 "null" => null!,
                 "wrapped" => throw Wrapped("P0001"),
                 "deadlock" when !scoped.Disposed.Contains("deadlock") => throw Deadlock(),

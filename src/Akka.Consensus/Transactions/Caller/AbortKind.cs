@@ -25,7 +25,7 @@ public enum AbortKind
     Overloaded,
 
     /// <summary>
-    /// A participant voted no with a <see cref="Refusal"/> that is not final. The id is not used up: read again, and repeat the call.
+    /// A participant's <see cref="ParticipantRefusal"/> is not final, so the id is not used up. Read again, and repeat the call.
     /// </summary>
     PreconditionFailed,
 }

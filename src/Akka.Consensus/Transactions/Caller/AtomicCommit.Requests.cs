@@ -45,7 +45,7 @@ public sealed partial class AtomicCommit
         };
 
     internal async Task<TransactionOutcome> ExecuteAsync(CallerRequest request, TimeSpan timeout, Action<InDoubt> begun,
-        CancellationToken cancellationToken)
+        RequestTrace? trace, CancellationToken cancellationToken)
     {
         var execution = NewExecution(request, timeout);
         var step = execution.Start();
@@ -53,12 +53,17 @@ public sealed partial class AtomicCommit
         while (step is Step.Attempt next)
         {
             await Task.Delay(next.Delay, cancellationToken).ConfigureAwait(false);
-            var verdict = await _admission.EnterAsync(execution.NewTicket(request.Participants), cancellationToken).ConfigureAwait(false)
-                ?? throw SystemTermination.Failure;
+            var admission = _admission.EnterAsync(execution.NewTicket(request.Participants), cancellationToken);
+            if (!admission.IsCompleted)
+                trace?.Begin("admission");
+            var verdict = await admission.ConfigureAwait(false) ?? throw SystemTermination.Failure;
             step = verdict.Refusal is null
                 ? await AttemptAsync(next, verdict.Ticket).ConfigureAwait(false)
                 : execution.OnRefusal(Clock.Now, verdict);
+            if (step is Step.Diagnose or Step.Lookup)
+                trace?.Begin("lookup");
             step = await InquireAsync(request, execution, step, cancellationToken).ConfigureAwait(false);
+            trace?.End();
         }
 
         return OutcomeOf(request, step) ?? latest ?? throw new ConsensusUnavailableException(
@@ -67,12 +72,15 @@ public sealed partial class AtomicCommit
         async Task<Step> AttemptAsync(Step.Attempt next, Ticket ticket)
         {
             Transaction? attempt = null;
+            trace?.BeginAttempt();
             try
             {
                 var taken = await TakeSerialAsync(request, execution, cancellationToken).ConfigureAwait(false);
                 attempt = Place(AttemptIdOf(request, isFirst: latest is null), request.Participants, request.Options, taken);
                 begun(latest = new InDoubt(attempt, request));
-                var reply = await RunAttemptAsync(attempt, request, next, execution, cancellationToken).ConfigureAwait(false);
+                var reply = await RunAttemptAsync(attempt, request, next, execution, trace?.Parent, cancellationToken)
+                    .ConfigureAwait(false);
+                trace?.EndAttempt(attempt, reply);
                 _state.Observe(reply);
                 _admission.Finish(ticket, attempt, reply);
                 return execution.OnOutcome(Clock.Now, attempt, reply);
@@ -152,7 +160,7 @@ public sealed partial class AtomicCommit
     }
 
     private async Task<Core.IReply?> RunAttemptAsync(Transaction attempt, CallerRequest request, Step.Attempt step, Execution execution,
-        CancellationToken cancellationToken)
+        string? traceParent, CancellationToken cancellationToken)
     {
         var isSent = false;
         try
@@ -160,7 +168,8 @@ public sealed partial class AtomicCommit
             return await _requests.AskAsync((client, number) =>
             {
                 isSent = true;
-                return QuestionsAbout(attempt, step.ToRun(client, number, attempt, request.Operations, execution.Remaining(Clock.Now)));
+                var run = step.ToRun(client, number, attempt, request.Operations, execution.Remaining(Clock.Now));
+                return QuestionsAbout(attempt, traceParent is null ? run : run with { TraceParent = traceParent });
             }, execution.AnswerTimeout(Clock.Now), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception unanswered) when (isSent && IsUnanswered(unanswered))

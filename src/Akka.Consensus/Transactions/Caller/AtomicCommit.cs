@@ -105,7 +105,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         try
         {
             var outcome = await call().ConfigureAwait(false);
-            label = outcome switch { Committed => "committed", Aborted => "aborted", InDoubt => "in_doubt", _ => "forgotten" };
+            label = outcome.Label;
             if (outcome is Aborted { Kind: AbortKind.Overloaded } refused)
                 ReportOverload(refused.Reason);
             return outcome;

@@ -112,8 +112,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         (_isBegun, _isRepeatable) = (true, request.Tag.IsRepeatable);
         try
         {
-            return await commit.MeasureAsync(() => commit.ExecuteAsync(request, limit, begun => Begun = begun, cancellationToken))
-                .ConfigureAwait(false);
+            return await commit.MeasureAsync(() => RequestTrace.RunAsync(request,
+                trace => commit.ExecuteAsync(request, limit, begun => Begun = begun, trace, cancellationToken))).ConfigureAwait(false);
         }
         finally
         {

@@ -9,6 +9,9 @@ public abstract record TransactionOutcome
     private protected TransactionOutcome()
     {
     }
+
+    /// <summary>Its name in metrics and traces.</summary>
+    internal string Label => this switch { Committed => "committed", Aborted => "aborted", InDoubt => "in_doubt", _ => "forgotten" };
 }
 
 /// <summary>The transaction is committed: every participant has applied its operation, or is slow or down and will.</summary>
@@ -57,7 +60,7 @@ public sealed record Aborted(string Reason) : TransactionOutcome
     /// <summary>That participant's position in the order of enlistment, from 0.</summary>
     public int? ParticipantIndex { get; init; }
 
-    /// <summary>The <see cref="Refusal.Value"/> of that participant; null if it has given none, or this process cannot read it.</summary>
+    /// <summary>That participant's <see cref="ParticipantRefusal.Value"/>; null for none, or if this process cannot read it.</summary>
     public object? Value { get; init; }
 
     /// <summary>Aborts are equal if their reasons are.</summary>

@@ -23,7 +23,7 @@ internal interface IEntityActor<TState>
 
     IEnumerable<string> KeysOf(object operation);
 
-    Vote Check(TState state, object operation, out Refusal? refusal);
+    Vote Check(TState state, object operation, out ParticipantRefusal? refusal);
 
     TState Apply(TState state, object operation);
 

@@ -34,6 +34,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ParticipantTimers _timers = new(Context.System.Scheduler, Context.Self);
     private readonly ParticipantEffects _effects;
+    private readonly BranchTraces _traces;
     private readonly RefusalLog _refusals;
     private readonly VoteOwners _owners;
     private readonly ReplayCheck _replay;
@@ -57,6 +58,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Checks = new ParticipantChecks(Context, this, Role, _log);
         _owners = new VoteOwners(Role);
         _effects = new ParticipantEffects(_timers, _owners, Append, Send, Expect, Tell);
+        _traces = new BranchTraces(Role, WhenDurable);
         _replay = new ReplayCheck(Role);
         _search = new SnapshotSearch(this, new JournalScan(Context, this), () => AppliesFormerEvents);
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<MovableJournalSetup>().Value?.PluginId is { } shared)
@@ -164,7 +166,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <param name="id">The transaction.</param>
     /// <param name="refusal">What the caller learns.</param>
     /// <exception cref="ArgumentException">The value is too large, or loses data in serialization. No vote was cast.</exception>
-    protected void CastRefusal(TransactionId id, Refusal refusal)
+    protected void CastRefusal(TransactionId id, ParticipantRefusal refusal)
     {
         ArgumentNullException.ThrowIfNull(refusal);
         var value = Role.Find(id) is { } branch ? Wiring.WriteResult(branch.Transaction, refusal.Value) : null;
@@ -290,8 +292,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Passes an authorized message to the role.</summary>
     private protected virtual void Take(Packet packet)
     {
-        if (!Ignores(packet.Message) && !IsTooEarly(packet.Message))
-            Role.Receive(Clock.Now, packet.From, packet.Message, Output);
+        if (Ignores(packet.Message) || IsTooEarly(packet.Message))
+            return;
+        Role.Receive(Clock.Now, packet.From, packet.Message, Output);
+        if (packet.Message is Prepare prepare)
+            _traces.Begin(prepare);
     }
 
     /// <summary>Whether to drop a message, because the participant may have lost what it needs for a true answer.</summary>
@@ -346,6 +351,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         if (!_effects.TryExecute())
             return;
+        _traces.Update();
         if (_snapshots.Plan.TryBegin(Role.Receipts.Count, Role.OutcomeCount))
             _snapshots.Take(() => _owners.Sign(CreateCheckpoint()), WhenDurable);
         if (Role.Branches.Count == 0)
@@ -360,6 +366,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private protected void Do(PrepareBranch prepare)
     {
         Checks.CheckEnlistment(prepare.Transaction);
+        using var scope = _traces.EnterPrepare(prepare.Transaction.Id);
         try
         {
             var operation = Read(prepare.Operation);
@@ -409,6 +416,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 return true;
             case ParticipantTimers.Due:
                 Role.Tick(Clock.Now, Output);
+                _traces.Tick();
                 Wiring.Active.Update(Wiring.Name, Role.Branches);
                 return true;
             default:
@@ -514,6 +522,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private void Complete(FinishBranch finish)
     {
+        using var scope = _traces.EnterFinish(finish.Transaction.Id);
         try
         {
             Do(finish);
@@ -528,6 +537,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         _timers.CancelAll();
         _lease?.Stop();
+        _traces.EndAll();
         Wiring.Active.Forget(Wiring.Name);
     }
 

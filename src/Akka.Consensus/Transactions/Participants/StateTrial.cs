@@ -8,7 +8,7 @@ internal sealed class StateTrial<TState>(IEntityActor<TState> actor, Participant
     : ITrial<TState>
 {
     private StateFold<TState> _fold = copy();
-    private Refusal? _refusal;
+    private ParticipantRefusal? _refusal;
 
     public Vote Check(object operation, out string? reason)
     {

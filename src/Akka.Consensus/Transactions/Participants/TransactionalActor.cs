@@ -32,7 +32,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     // The argument of the running call of the application, whose code may use the property State instead.
     private (bool IsSet, TState State) _argument;
-    private Refusal? _refusal;
+    private ParticipantRefusal? _refusal;
     private Type? _ignoredEvent;
     private bool _hasPersisted;
 
@@ -134,7 +134,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Returns a no vote for <see cref="Check"/>, which can carry a value, or leave the request's id unused.</summary>
     /// <param name="refusal">What the caller learns.</param>
     /// <param name="reason">The parameter of <see cref="Check"/>.</param>
-    protected Vote Refuse(Refusal refusal, out string reason)
+    protected Vote Refuse(ParticipantRefusal refusal, out string reason)
     {
         ArgumentNullException.ThrowIfNull(refusal);
         (_refusal, reason) = (refusal, refusal.Reason);
@@ -267,13 +267,13 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);
 
-    Vote IEntityActor<TState>.Check(TState state, object operation, out Refusal? refusal)
+    Vote IEntityActor<TState>.Check(TState state, object operation, out ParticipantRefusal? refusal)
     {
         _refusal = null;
         var (vote, reason) = WithState(state, () => (Check(state, operation, out var given), given));
 
         // An override may replace the refusal of its base class with another reason, to which the value does not belong.
-        refusal = _refusal?.Reason == reason ? _refusal : reason is null ? null : new Refusal(reason);
+        refusal = _refusal?.Reason == reason ? _refusal : reason is null ? null : new ParticipantRefusal(reason);
         return vote;
     }
 

@@ -8,7 +8,7 @@ using Akka.Event;
 namespace Akka.Consensus.Transactions.Postgres;
 
 /// <summary>Runs the statements of an operation. Without a refusal, the vote is yes.</summary>
-internal delegate Task<(Refusal? Refusal, object? Result)> SqlOperation(DbTransaction transaction, object operation,
+internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperation(DbTransaction transaction, object operation,
     CancellationToken abort);
 
 /// <summary>
@@ -252,7 +252,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
             return new Preparation(cancelled.Message, MayBeLeft: false);
         }
 
-        (Refusal? Refusal, Operation? Value) vote = default;
+        (ParticipantRefusal? Refusal, Operation? Value) vote = default;
         try
         {
             var preparation = await _prepared.PrepareAsync(name, ExecuteAsync, abort).ConfigureAwait(false);
@@ -400,7 +400,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
 
     private static SqlOperation WithoutResult(Func<DbTransaction, object, CancellationToken, Task<string?>> execute) =>
         async (transaction, operation, abort) =>
-            (await execute(transaction, operation, abort).ConfigureAwait(false) is { } reason ? new Refusal(reason) : null, null);
+            (await execute(transaction, operation, abort).ConfigureAwait(false) is { } reason ? new(reason) : null, null);
 
     // Props.Create calls only public constructors.
     private sealed class Producer(string persistenceId, DbDataSource database, SqlOperation execute) : IIndirectActorProducer

@@ -2,7 +2,7 @@ namespace Akka.Consensus.Transactions;
 
 /// <summary>A participant's no, with what the caller learns from it.</summary>
 /// <param name="Reason">The text for people, which becomes <see cref="Aborted.Reason"/>.</param>
-public sealed record Refusal(string Reason)
+public sealed record ParticipantRefusal(string Reason)
 {
     /// <summary>
     /// The value for the caller's code, which becomes <see cref="Aborted.Value"/>; null for none. Like a result, it needs a serializer.
