@@ -25,13 +25,15 @@ internal sealed record Deposit(int Coins);
 /// 422  the customer has used the key with another body   fails again
 /// 500  a participant failed                              is safe
 /// 503  the group is overloaded, or no voter responds     is safe
-/// 504  no answer within 30 s                             is safe
+/// 504  no answer within OrderTimeout, 30 s by default    is safe
 /// </code>
 /// </remarks>
-internal sealed class Orders(ActorSystem system, IRequiredActor<Ledger> ledgers)
+internal sealed class Orders(ActorSystem system, IRequiredActor<Ledger> ledgers, IConfiguration settings)
 {
     private const long Price = 3;
     private const string InvalidGoods = "The article must have 1 to 100 letters, and the quantity must be positive.";
+
+    private readonly TimeSpan _timeout = settings.GetValue("OrderTimeout", TimeSpan.FromSeconds(30));
 
     public async Task<IResult> PlaceAsync(string customer, Goods goods, HttpContext http) => goods.IsValid
         ? await ExecuteAsync(http, done => new { coins = done.ResultOf<long>(0), inStock = done.ResultOf<long>(1) },
@@ -61,9 +63,11 @@ internal sealed class Orders(ActorSystem system, IRequiredActor<Ledger> ledgers)
             transaction.EnlistEntity(ledgers.ActorRef, ledger, change);
         try
         {
-            return await transaction.ExecuteAsync(TimeSpan.FromSeconds(30), http.RequestAborted) switch
+            return await transaction.ExecuteAsync(_timeout, http.RequestAborted) switch
             {
                 Committed done when done.HasResults() => Results.Ok(answer(done)),
+                Aborted { Value: Shortage shortage } refused => Results.Problem(refused.Reason, statusCode: Status409Conflict,
+                    extensions: [new("item", shortage.Item), new("missing", shortage.Missing)]),
                 Aborted { Kind: AbortKind.Refused } refused => Problem(Status409Conflict, refused.Reason),
                 Aborted { Kind: AbortKind.Overloaded } busy => Problem(Status503ServiceUnavailable, busy.Reason),
                 Aborted { Kind: AbortKind.Failed } failed => Problem(Status500InternalServerError, failed.Reason),

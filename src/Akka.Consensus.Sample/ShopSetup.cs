@@ -13,6 +13,7 @@ internal static class ShopSetup
 {
     public static AkkaConfigurationBuilder WithShop(this AkkaConfigurationBuilder akka) => akka
         .WithConsensusClustering()
+        .WithJsonSerializer<IShopData>(identifier: 7001)
         .WithConsensusReadinessCheck()
         .WithAkkaClusterReadinessCheck()
         .WithSingleton<Tickets>("tickets", (_, _, services) => services.Props<Tickets>(),

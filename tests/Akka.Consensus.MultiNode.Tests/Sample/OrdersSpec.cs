@@ -21,6 +21,7 @@ public sealed class OrdersSpec(ITestOutputHelper output)
         Assert.All(await Task.WhenAll(Enumerable.Range(0, 3).Select(r => OrderAsync(r, "b", 2))), answer => Assert.Equal(placed, answer));
         var refused = await OrderAsync(0, "c", 2);
         Assert.Equal(409, refused.Status);
+        Assert.Contains("\"item\":\"coins\",\"missing\":2", refused.Body, StringComparison.Ordinal);
         Assert.Equal(409, (await OrderAsync(0, "d", 1, "pear")).Status);
         Assert.Equal(400, (await OrderAsync(0, "", 1)).Status);
         Assert.Equal(400, (await OrderAsync(0, "e", -1)).Status);
@@ -35,6 +36,9 @@ public sealed class OrdersSpec(ITestOutputHelper output)
         Assert.Equal(422, (await OrderAsync(survivor, "b", 1)).Status);
         Assert.Equal(422, (await OrderAsync(survivor, "d", 1)).Status);
         Assert.Equal((200, """{"coins":11,"inStock":2}"""), await OrderAsync(survivor, "g", 1));
+        Assert.Equal((200, """{"coins":5,"inStock":0}"""), await OrderAsync(survivor, "h", 2));
+        await UntilAsync(() => Enumerable.Range(0, Replicas.Count).SelectMany(r => replicas[r].Lines)
+            .Any(line => line.Contains("stock has run out of 'apple' in transaction wallet-ada/h", StringComparison.Ordinal)));
 
         Task<(int Status, string Body)> OrderAsync(int replica, string key, int quantity, string article = "apple") =>
             PostAsync(replica, "customers/ada/orders", key, new { article, quantity });
