@@ -1,54 +1,30 @@
-using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Fencing;
 using Akka.Consensus.Tests.Hosting;
+using Akka.Consensus.Tests.Telemetry;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Manual;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
+using Npgsql;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Docs;
 
-/// <summary>The manual's bank on the manual's production setup: hardened, with TLS, a group key and PostgreSQL.</summary>
+/// <summary>The manual's guides to transactions, on its production setup.</summary>
 [Trait("Tier", "gate")]
 [Collection(Postgres.PostgresSpecs.Name)]
-public sealed class BankSamplesSpec(Postgres.PostgresServer server) : IAsyncLifetime
+public sealed class BankSamplesSpec(ManualCluster cluster) : IClassFixture<ManualCluster>
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
-    private readonly string _database = server.CreateDatabase();
-    private readonly int _port = FreePorts.Take(3);
-    private IHost[] _hosts = [];
-
-    public async Task InitializeAsync()
-    {
-        WriteCertificates();
-        _hosts = [.. Enumerable.Range(0, 3).Select(Build)];
-        await Task.WhenAll(_hosts.Select(host => host.StartAsync()));
-    }
-
-    public async Task DisposeAsync()
-    {
-        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAsync(host.System())));
-        Array.ForEach(_hosts, host => host.Dispose());
-
-        // The shutdown of an aborted system continues in the background, and may write a session file to the former path.
-        _folder.MoveTo($"{_folder}-ended");
-        _folder.Delete(recursive: true);
-    }
-
     [Fact]
     public async Task The_bank_should_transfer_once_and_read_consistently()
     {
-        var first = _hosts[0].System();
+        var first = cluster.Hosts[0].System();
         await ExecuteAsync(first, salary => salary.EnlistEntity(AccountsOf(first), "ada", new Samples.Deposit(50)));
 
-        foreach (var system in _hosts.Select(host => host.System()))
+        foreach (var system in cluster.Hosts.Select(host => host.System()))
         {
             Assert.Equal("ada has 10 left", await Samples.TransferAsync(system, "first", default));
             Assert.Equal("refused: account ada has only 10", await Samples.TransferAsync(system, "second", default));
@@ -59,8 +35,127 @@ public sealed class BankSamplesSpec(Postgres.PostgresServer server) : IAsyncLife
         var found = await AtomicCommit.Get(first).FindOutcomeAsync("first", AccountsOf(first), "bob", Patience);
         Assert.Equal(40, Assert.IsType<Committed>(found).ResultOf<Samples.Balance>("bob").Amount);
         Assert.Null(await AtomicCommit.Get(first).FindOutcomeAsync("third", AccountsOf(first), "bob", Patience));
-        await UntilAsync(() => server.Execute(_database, "SELECT count(*) FROM snapshot") is > 0L);
+        await UntilAsync(() => cluster.Execute("SELECT count(*) FROM snapshot") is > 0L);
         await CollectFeesAsync(first);
+    }
+
+    [Fact(DisplayName = "Customers who want the best seat at the same time should get one each, pay once, and see it in a repeat")]
+    public async Task Reservations_should_not_collide()
+    {
+        string[] customers = ["cy", "di", "ed"];
+        await Task.WhenAll(customers.Select(FundAsync));
+
+        var seats = await Task.WhenAll(customers.Select((customer, node) => ReserveAsync(node, "opera", customer, TimeSpan.FromHours(1))));
+        var repeats = await Task.WhenAll(customers.Select(customer => ReserveAsync(0, "opera", customer, TimeSpan.FromHours(1))));
+
+        Assert.Equal([1, 2, 3], seats.Order());
+        Assert.Equal(seats, repeats);
+        Assert.All(await Task.WhenAll(customers.Select(BalanceAsync)), balance => Assert.Equal(80, balance));
+    }
+
+    [Fact(DisplayName = "A reservation that is not confirmed should be refunded, also by a show that has restarted")]
+    public async Task A_reservation_should_expire()
+    {
+        await Task.WhenAll(FundAsync("flo"), FundAsync("gus"));
+        await ReserveAsync(0, "ballet", "flo", TimeSpan.Zero);
+        await UntilAsync(async () => await BalanceAsync("flo") == 100);
+        var shows = ActorRegistry.For(cluster.Hosts[0].System()).Get<Samples.Show>();
+
+        await ReserveAsync(1, "ballet", "gus", TimeSpan.FromSeconds(3));
+        var show = (await shows.Ask<ActorIdentity>(new ShardingEnvelope("ballet", new Identify(1)), Patience)).Subject!;
+        cluster.Hosts.Select(host => (ExtendedActorSystem)host.System()).Single(system => !show.Path.Address.HasGlobalScope
+                ? system == cluster.Hosts[0].System()
+                : system.Provider.DefaultAddress == show.Path.Address)
+            .Provider.ResolveActorRef(show.Path.ToStringWithoutAddress()).Tell(Kill.Instance);
+
+        await UntilAsync(async () => await BalanceAsync("gus") == 100);
+    }
+
+    [Fact(DisplayName = "EF Core should return one invoice's number to each replica, and should not write under a stale token")]
+    public async Task EF_Core_should_take_part_and_be_fenced()
+    {
+        await FundAsync("hal");
+        var numbers = new List<int?>();
+        foreach (var services in cluster.Hosts.Select(host => host.Services))
+            numbers.Add(await Samples.BillAsync(Get<IAtomicCommit>(services), Get<ActorRegistry>(services), "bill", "hal"));
+        Assert.Equal(cluster.Execute("""SELECT "Id" FROM "Invoices" WHERE "Customer" = 'hal'"""), Assert.Single(numbers.Distinct()));
+        Assert.Equal(90, await BalanceAsync("hal"));
+
+        var (guard, closing) = (new SqlFencingGuard(), ReplicatedLocks.Get(cluster.Hosts[0].System()).Get("closing"));
+        await using (var connection = await cluster.ConnectAsync())
+            await guard.CreateTableAsync(connection);
+        await using var scope = cluster.Hosts[0].Services.CreateAsyncScope();
+        await using var held = await closing.AcquireAsync(Patience);
+        await Samples.CloseInvoicesAsync(Get<Samples.ShopDb>(scope.ServiceProvider), guard, held);
+        cluster.Execute("UPDATE fencing_tokens SET token = token + 1");
+
+        Assert.Equal(0L, cluster.Execute("""SELECT count(*) FROM "Invoices" WHERE NOT "IsClosed" """));
+        await Assert.ThrowsAsync<StaleTokenException>(
+            () => Samples.CloseInvoicesAsync(Get<Samples.ShopDb>(scope.ServiceProvider), guard, held));
+    }
+
+    [Fact(DisplayName = "An actor should apply an operation's former type and its new one")]
+    public async Task Both_types_of_an_operation_should_be_applied()
+    {
+        var system = cluster.Hosts[0].System();
+        var jar = system.ActorOf(Props.Create<Samples.TipJar>());
+
+        await ExecuteAsync(system, tip => tip.Enlist(jar, new Samples.Tip(2)));
+        var latest = await ExecuteAsync(system, tip => tip.Enlist(jar, new Samples.TipInCents(5)));
+
+        Assert.Equal(205, latest.ResultOf<long>(0));
+    }
+
+    [Fact(DisplayName = "The trace of a blocked request should name its blocker, whose trace should have the slow SQL of another node")]
+    public async Task A_trace_should_explain_a_wait()
+    {
+        await FundAsync("ivy");
+        using var traces = new Traces();
+        await using var connection = await cluster.ConnectAsync();
+        await using var obstruction = await connection.BeginTransactionAsync();
+        await using (var command = new NpgsqlCommand("""LOCK TABLE "Invoices" """, connection))
+            await command.ExecuteNonQueryAsync();
+
+        // The participant runs on one node, so at least one of these callers is on another.
+        var (slow, first) = traces.Run(() => BillAsync(node: 1, "order-17"));
+        await UntilAsync(() => traces.Ended(slow, "prepare").Any(span => Equals(span.GetTagItem("transaction.vote"), "yes")));
+        var (blocked, second) = traces.Run(() => BillAsync(node: 2, "order-18"));
+        await UntilAsync(() => traces.HasStarted(blocked, "wait"));
+        await obstruction.CommitAsync();
+        Assert.All(await Task.WhenAll(first, second), number => Assert.NotNull(number));
+
+        var wait = traces.Ended(blocked, "wait").First();
+        Assert.Equal(["entity:account/ivy", "order-17", "ivy"], Traces.Tags(wait, "participant", "blocker", "key"));
+        Assert.Equal(slow, Assert.Single(wait.Links).Context.TraceId);
+        foreach (var (trace, id) in new[] { (slow, "order-17"), (blocked, "order-18") })
+        {
+            await UntilAsync(() => traces.Ended(trace, "finish").Count(span => Traces.Tags(span, "decision") is ["commit"]) == 2);
+            var call = Assert.Single(traces.Ended(trace), span => span.OperationName == "akka.consensus.transaction");
+            Assert.Equal([id, "committed", traces.Ended(trace, "attempt").Count()], Traces.Tags(call, "id", "outcome", "attempts"));
+            var insert = traces.Ended(trace)
+                .Last(span => $"{span.GetTagItem("db.query.text")}".StartsWith("INSERT", StringComparison.Ordinal));
+            Assert.Equal(["akka.consensus.transaction.prepare", "akka.consensus.transaction.attempt", call.OperationName],
+                traces.AncestorsOf(insert).Select(span => span.OperationName));
+        }
+
+        Task<int?> BillAsync(int node, string id) => Samples.BillAsync(Get<IAtomicCommit>(cluster.Hosts[node].Services),
+            Get<ActorRegistry>(cluster.Hosts[node].Services), id, "ivy");
+    }
+
+    private static T Get<T>(IServiceProvider services)
+        where T : notnull => services.GetRequiredService<T>();
+
+    private Task<Committed> FundAsync(string customer) => ExecuteAsync(cluster.Hosts[0].System(),
+        salary => salary.EnlistEntity(AccountsOf(cluster.Hosts[0].System()), customer, new Samples.Deposit(100)));
+
+    private Task<long> BalanceAsync(string customer) =>
+        AccountsOf(cluster.Hosts[0].System()).Ask<long>(new ShardingEnvelope(customer, "balance"), Patience);
+
+    private async Task<int> ReserveAsync(int node, string show, string customer, TimeSpan duration)
+    {
+        var bookings = Get<Samples.Bookings>(cluster.Hosts[node].Services);
+        var outcome = await bookings.ReserveAsync($"{show}/{customer}", show, customer, duration);
+        return Assert.IsType<Committed>(outcome).ResultOf<Samples.Reserve>(0).Seat;
     }
 
     private static IActorRef AccountsOf(ActorSystem system) => ActorRegistry.For(system).Get<Samples.Account>();
@@ -92,51 +187,5 @@ public sealed class BankSamplesSpec(Postgres.PostgresServer server) : IAsyncLife
             Assert.Equal(50, Enumerable.Range(0, 3).Sum(index => read.ResultOf<Samples.Balance>(index).Amount));
         }));
         Assert.Equal(30, await Samples.AuditAsync(system, accounts, default));
-    }
-
-    private IHost Build(int node)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
-        string[] settings =
-        [
-            $"Name=shop-{node}", $"DataDirectory={_folder}/{node}",
-            $"Peers={string.Join(',', Enumerable.Range(_port, 3).Select(port => $"127.0.0.1:{port}"))}", "SessionTimeToLive=1m",
-            $"Tls:Certificate={_folder}/tls.crt", $"Tls:Key={_folder}/tls.key", $"Tls:Authority={_folder}/ca.crt",
-            "GroupKey=the key of this test group", "OperatorSecret=the secret of this test group",
-            $"WitnessDirectory={_folder}/witness",
-        ];
-        var shown = DocsSpec.Page("docs/start/production.md").Split("```json")[1].Split("```")[0];
-        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(shown)));
-        builder.Configuration.AddCommandLine(["PublicHostName=127.0.0.1", .. settings.Select(setting => $"Consensus:{setting}")]);
-        Samples.Production(builder.Services, builder.Configuration);
-        var host = builder.Build();
-        var akka = host.Services.GetRequiredService<AkkaConfigurationBuilder>();
-        Samples.AddBank(akka, server.ConnectionTo(_database));
-        akka.AddHocon($$"""
-            akka {
-              loglevel = OFF
-              stdout-loglevel = OFF
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port + node}} }
-              coordinated-shutdown.run-by-actor-system-terminate = off
-              consensus.transactions.snapshot-interval = 4
-            }
-            """, HoconAddMode.Prepend);
-        return host;
-    }
-
-    private void WriteCertificates()
-    {
-        using ECDsa caKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=ca", caKey, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        using var ca = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddYears(1));
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddIpAddress(IPAddress.Loopback);
-        request = new CertificateRequest("CN=shop", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(names.Build());
-        using var certificate = request.Create(ca, ca.NotBefore, ca.NotAfter, [1]);
-        File.WriteAllText($"{_folder}/ca.crt", ca.ExportCertificatePem());
-        File.WriteAllText($"{_folder}/tls.crt", certificate.ExportCertificatePem());
-        File.WriteAllText($"{_folder}/tls.key", key.ExportPkcs8PrivateKeyPem());
     }
 }

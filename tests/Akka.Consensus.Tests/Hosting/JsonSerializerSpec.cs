@@ -89,7 +89,7 @@ public sealed class JsonSerializerSpec
     [Fact]
     public async Task A_clash_should_fail_the_start_and_name_both_sides()
     {
-        const string InHocon = "akka.actor.serializers.old = \"Manual.Samples+BankSerializer, Akka.Consensus.Tests\"";
+        const string InHocon = "akka.actor.serializers.old = \"Akka.Consensus.Tests.Hosting.HandWrittenSerializer, Akka.Consensus.Tests\"";
 
         await RefusedAsync(akka => akka.WithJsonSerializer<IClashing>(7001), "+First", "+Second");
         await RefusedAsync(akka => akka.WithJsonSerializer<IUnnamed>(7001), "+Unnamed is empty");
@@ -99,9 +99,9 @@ public sealed class JsonSerializerSpec
             await RefusedAsync(akka => akka.WithJsonSerializer<IData>(reserved), "is reserved");
         await RefusedAsync(akka => akka.WithJsonSerializer<IData>(7001).WithJsonSerializer<IOldData>(7001), "+IData", "+IOldData");
         await RefusedAsync(akka => akka.WithJsonSerializer<IData>(7001).WithJsonSerializer<IAlsoData>(7002), "+Order implements both");
-        await RefusedAsync(akka => akka.WithJsonSerializer<IData>(7001).AddHocon(InHocon, HoconAddMode.Prepend), "BankSerializer");
+        await RefusedAsync(akka => akka.WithJsonSerializer<IData>(7001).AddHocon(InHocon, HoconAddMode.Prepend), "HandWritten");
         await RefusedAsync(akka => akka.WithJsonSerializer<IData>(7001)
-            .WithCustomSerializer("old", [], system => new Samples.BankSerializer(system)), "BankSerializer");
+            .WithCustomSerializer("old", [], system => new HandWrittenSerializer(system)), "HandWritten");
     }
 
     [Fact]

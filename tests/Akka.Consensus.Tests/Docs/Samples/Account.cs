@@ -21,13 +21,8 @@ internal static partial class Samples
 
         protected override Vote Check(Balance state, object operation, out string? reason)
         {
-            reason = null;
-            if (operation is GetBalance)
-                return Vote.ReadOnly;
-            if (Apply(state, operation).Amount >= 0)
-                return Vote.Yes;
-            reason = $"account {number} has only {state.Amount}";
-            return Vote.No;
+            reason = operation is Deposit deposit && state.Amount + deposit.Amount < 0 ? $"account {number} has only {state.Amount}" : null;
+            return reason is not null ? Vote.No : operation is GetBalance ? Vote.ReadOnly : Vote.Yes;
         }
 
         protected override Balance Apply(Balance state, object operation) => new(state.Amount + ((Deposit)operation).Amount);

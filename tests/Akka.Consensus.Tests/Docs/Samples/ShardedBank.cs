@@ -1,9 +1,9 @@
-// Packages: Akka.Cluster.Hosting, Akka.Persistence.Sql, Npgsql
-using Akka.Actor;
+// Packages: Akka.Consensus.Hosting, Akka.Cluster.Hosting, Akka.Persistence.Sql.Hosting, Akka.Persistence.Sql, Npgsql
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
+using Akka.Consensus.Hosting;
 using Akka.Hosting;
-using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Hosting;
 
 namespace Manual;
 
@@ -12,19 +12,10 @@ internal static partial class Samples
     public static void AddBank(AkkaConfigurationBuilder akka, string connectionString)
     {
         // sample begin
-        akka.AddHocon($$"""
-            akka.persistence.journal {
-              plugin = akka.persistence.journal.sql
-              sql { provider-name = PostgreSQL, connection-string = "{{connectionString}}", replay-filter.mode = off }
-            }
-            akka.persistence.snapshot-store {
-              plugin = akka.persistence.snapshot-store.sql
-              sql { provider-name = PostgreSQL, connection-string = "{{connectionString}}" }
-            }
-            """, HoconAddMode.Prepend)
-            .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithCustomSerializer("bank", [typeof(IBankData)], system => new BankSerializer(system))
-            .WithShardRegion<Account>("account", number => Props.Create(() => new Account(number)),
+        akka.WithSqlPersistence(connectionString, LinqToDB.ProviderName.PostgreSQL15)
+            .AddHocon("akka.persistence.journal.sql.replay-filter.mode = off", HoconAddMode.Prepend)
+            .WithJsonSerializer<IBankData>(identifier: 7001)        // the journal stores this id and the names of the types
+            .WithShardRegion<Account>("account", (_, _, services) => number => services.Props<Account>(number),
                 HashCodeMessageExtractor.Create(maxNumberOfShards: 50, _ => null),      // routes each ShardingEnvelope
                 new ShardOptions { StateStoreMode = StateStoreMode.DData });
         // sample end

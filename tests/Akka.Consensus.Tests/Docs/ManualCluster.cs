@@ -1,0 +1,107 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Akka.Consensus.Tests.Hosting;
+using Akka.Hosting;
+using Manual;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Npgsql;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Docs;
+
+/// <summary>Three nodes with the manual's transactions on its production setup: hardened, with TLS, a group key and PostgreSQL.</summary>
+public sealed class ManualCluster(Postgres.PostgresServer server) : IAsyncLifetime
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
+    private readonly string _database = server.CreateDatabase();
+    private readonly int _port = FreePorts.Take(3);
+    private NpgsqlDataSource _source = null!;
+
+    public IHost[] Hosts { get; private set; } = [];
+
+    public object? Execute(string sql) => server.Execute(_database, sql);
+
+    public ValueTask<NpgsqlConnection> ConnectAsync() => _source.OpenConnectionAsync();
+
+    public async Task InitializeAsync()
+    {
+        WriteCertificates();
+        _source = NpgsqlDataSource.Create(server.ConnectionTo(_database));
+        await using (var db = new Samples.ShopDb(new DbContextOptionsBuilder<Samples.ShopDb>().UseNpgsql(_source).Options))
+            await db.Database.EnsureCreatedAsync();
+        Hosts = [.. Enumerable.Range(0, 3).Select(Build)];
+        await Task.WhenAll(Hosts.Select(host => host.StartAsync()));
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Task.WhenAll(Hosts.Select(host => LocalGroup.AbortAsync(host.System())));
+        Array.ForEach(Hosts, host => host.Dispose());
+        await _source.DisposeAsync();
+
+        // The shutdown of an aborted system continues in the background, and may write a session file to the former path.
+        _folder.MoveTo($"{_folder}-ended");
+        _folder.Delete(recursive: true);
+    }
+
+    private IHost Build(int node)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        string[] settings =
+        [
+            $"Name=shop-{node}", $"DataDirectory={_folder}/{node}",
+            $"Peers={string.Join(',', Enumerable.Range(_port, 3).Select(port => $"127.0.0.1:{port}"))}", "SessionTimeToLive=1m",
+            $"Tls:Certificate={_folder}/tls.crt", $"Tls:Key={_folder}/tls.key", $"Tls:Authority={_folder}/ca.crt",
+            "GroupKey=the key of this test group", "OperatorSecret=the secret of this test group",
+            $"WitnessDirectory={_folder}/witness",
+        ];
+        var shown = DocsSpec.Page("docs/start/production.md").Split("```json")[1].Split("```")[0];
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(shown)));
+        builder.Configuration.AddCommandLine(["PublicHostName=127.0.0.1", .. settings.Select(setting => $"Consensus:{setting}")]);
+        Samples.Production(builder.Services, builder.Configuration);
+
+        // The builder of Akka exists only after the services are complete, so each of these samples is called for one half at a time.
+        AddSamples(builder.Services, new AkkaConfigurationBuilder(new ServiceCollection(), "unused"));
+        var host = builder.Build();
+        var akka = host.Services.GetRequiredService<AkkaConfigurationBuilder>();
+        Samples.AddBank(akka, server.ConnectionTo(_database));
+        AddSamples(new ServiceCollection(), akka);
+        akka.AddHocon($$"""
+            akka {
+              loglevel = OFF
+              stdout-loglevel = OFF
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port + node}} }
+              coordinated-shutdown.run-by-actor-system-terminate = off
+              consensus.transactions.snapshot-interval = 4
+            }
+            """, HoconAddMode.Prepend);
+        return host;
+    }
+
+    private void AddSamples(IServiceCollection services, AkkaConfigurationBuilder akka)
+    {
+        Samples.AddBookings(services, akka);
+        Samples.AddInvoiceHandler(services, akka, _source);
+    }
+
+    private void WriteCertificates()
+    {
+        using ECDsa caKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=ca", caKey, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        using var ca = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddYears(1));
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(IPAddress.Loopback);
+        request = new CertificateRequest("CN=shop", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(names.Build());
+        using var certificate = request.Create(ca, ca.NotBefore, ca.NotAfter, [1]);
+        File.WriteAllText($"{_folder}/ca.crt", ca.ExportCertificatePem());
+        File.WriteAllText($"{_folder}/tls.crt", certificate.ExportCertificatePem());
+        File.WriteAllText($"{_folder}/tls.key", key.ExportPkcs8PrivateKeyPem());
+    }
+}
