@@ -24,7 +24,7 @@ internal sealed record Deposit(int Coins);
 /// 400  the request is invalid                            fails again
 /// 422  the customer has used the key with another body   fails again
 /// 500  a participant failed                              is safe
-/// 503  the group is overloaded, or no voter responds     is safe
+/// 503  overload, or no voter or participant is available is safe
 /// 504  no answer within OrderTimeout, 30 s by default    is safe
 /// </code>
 /// </remarks>

@@ -49,7 +49,10 @@ public sealed class FailingOrdersSpec : IAsyncLifetime
     public async Task Faults_should_get_their_status()
     {
         await System.ActorOf(Props.Create<ForeignSnapshot>("ledger-wallet-eve")).Ask<SaveSnapshotSuccess>("save", Patience);
-        Assert.Equal(500, (await DepositAsync("eve", "a", Patience)).Status);
+        Assert.Equal(200, (await CallAsync("a", Patience, (orders, http) => orders.DeliverAsync(new Goods("apple", 1), http))).Status);
+        var broken = await CallAsync("a", Patience, (orders, http) => orders.PlaceAsync("eve", new Goods("apple", 1), http));
+        Assert.Equal(500, broken.Status);
+        Assert.Contains("RestoreFormerSnapshot", broken.Body, StringComparison.Ordinal);
 
         var slow = new TaskCompletionSource<Vote>();
         var stuck = AtomicCommit.Get(System).Begin();
@@ -79,11 +82,14 @@ public sealed class FailingOrdersSpec : IAsyncLifetime
         return (long)(await count.ExecuteScalarAsync())!;
     }
 
-    private async Task<(int? Status, string? Body)> DepositAsync(string customer, string key, TimeSpan timeout)
+    private Task<(int? Status, string? Body)> DepositAsync(string customer, string key, TimeSpan timeout) =>
+        CallAsync(key, timeout, (orders, http) => orders.DepositAsync(customer, new Deposit(1), http));
+
+    private async Task<(int? Status, string? Body)> CallAsync(string key, TimeSpan timeout, Func<Orders, HttpContext, Task<IResult>> call)
     {
         var settings = new ConfigurationBuilder().AddInMemoryCollection([new("OrderTimeout", $"{timeout}")]).Build();
         var http = new DefaultHttpContext { Request = { Headers = { ["Idempotency-Key"] = key } } };
-        return await new Orders(System, Ledgers, settings).DepositAsync(customer, new Deposit(1), http) switch
+        return await call(new Orders(System, Ledgers, settings), http) switch
         {
             ProblemHttpResult problem => (problem.StatusCode, problem.ProblemDetails.Detail),
             var done => (((IStatusCodeHttpResult)done).StatusCode, ((IValueHttpResult)done).Value?.ToString()),
