@@ -294,13 +294,18 @@ internal static class HelpTexts
         """;
 
     private const string Transactions = """
-        Each line shows what one coordinator or participant knows of a transaction. A participant's STATE is preparing, in doubt (it voted
+        Each line is one transaction, with the CAUSE of its wait. Root blockers come first: others wait for them, and they wait for no
+        other transaction. BLOCKS is the number of transactions behind one. AT is the process of the participant that the cause names.
+        An attempt of ExecuteAsync has the id of its request, followed by a dot and 16 hexadecimal digits.
+
+        With --details, each line shows what one coordinator or participant knows. A participant's STATE is preparing, in doubt (it voted
         yes, and holds its resources until it learns the decision), pre-committed or finishing. A coordinator's is undecided, or committed
-        or aborted but not yet known to all. FOR is the time in that state since the process started. If a participant stays in doubt,
-        restart the process that the last column names.
+        or aborted but not yet known to all. --json prints both lists, as summaries and transactions.
 
         Examples:
           akka-consensus transactions
+          akka-consensus transactions --details | grep order-17
+          akka-consensus transactions --json | jq '.summaries[] | select(.rootBlocker)'
           akka-consensus transactions --json | jq '.transactions[] | select(.state == "in doubt")'
 
         Exit codes: 0 success; 64 invalid usage; 75 no node responded within 5 s.

@@ -17,8 +17,6 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; form-action 'self'; base-uri 'none'; "
         + "frame-ancestors 'none'";
 
-    private const int MaxTransactions = 500;
-
     // The nodes of one cluster answer at about the same time.
     private static readonly TimeSpan TransactionWait = TimeSpan.FromMilliseconds(400);
 
@@ -78,8 +76,8 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
             (reading, _) => ListPages.Elections(reading.Value));
         Add("sessions", "Sessions", query => ReadAsync(source => source.ListSessionsAsync(Actions.Number(query, "after", absent: 0))),
             (reading, visit) => ListPages.Sessions(reading.Value, visit.MayAct));
-        Add("transactions", "Transactions", _ => ReadAsync(_ => ListTransactionsAsync()), (reading, _) =>
-            ListPages.Transactions(reading.Value));
+        Add("transactions", "Transactions", _ => ReadAsync(_ => ListTransactionsAsync()),
+            (reading, visit) => reading.Value.Draw(visit.Query["id"].ToString()));
         Add("state-machines", "State machines", _ => ReadAsync(source => Task.FromResult(source.Status.StateMachines)),
             (reading, _) => ListPages.StateMachines(reading.Value));
 
@@ -103,15 +101,12 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
         return new Overview(summary, members?.Members, activity?.Incidents ?? []);
     });
 
-    private async Task<IReadOnlyList<TransactionView>> ListTransactionsAsync()
+    private async Task<TransactionsPage> ListTransactionsAsync()
     {
         var lists = await TransactionLists.AskAsync(System, TransactionWait, Consensus.Get(System).Settings.RequestTimeout)
             .ConfigureAwait(false);
-        return lists.Count == 0 ? throw new ConsensusUnavailableException("No node responded with its transactions.") :
-        [
-            .. lists.SelectMany(list => list.Items).OrderByDescending(t => t.State == ListPages.InDoubt).ThenByDescending(t => t.Age)
-                .Take(MaxTransactions)
-                .Select(t => new TransactionView(t.Id.Value, Words.Of(t.Protocol), t.State, t.Age, t.Place, t.Awaited)),
-        ];
+        return lists.Count > 0
+            ? TransactionsPage.From(lists)
+            : throw new ConsensusUnavailableException("No node responded with its transactions.");
     }
 }

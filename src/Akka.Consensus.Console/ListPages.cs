@@ -6,14 +6,9 @@ using static Akka.Consensus.WebConsole.Parts;
 
 namespace Akka.Consensus.WebConsole;
 
-/// <summary>A transaction in progress, as one coordinator or participant sees it.</summary>
-internal sealed record TransactionView(string Id, string Protocol, string State, TimeSpan Age, string Place, string Awaited);
-
 /// <summary>The pages that are one list.</summary>
 internal static class ListPages
 {
-    public const string InDoubt = "in doubt";
-
     public static Html Search(string prefix) => $"""
         <form class="search" method="get"><label for="prefix">Names that begin with</label>
         <input id="prefix" name="prefix" type="search" value="{prefix}" maxlength="512"><button>Search</button></form>
@@ -62,13 +57,6 @@ internal static class ListPages
         {More(page.Next, "elections")}
         <p class="quiet">Singletons and shards hold <a href="{Url("locks", ("prefix", LeaseName.Prefix))}">leases</a>.</p>
         """;
-
-    public static Html Transactions(IReadOnlyList<TransactionView> all) =>
-        Table("Transactions", "Transaction|Protocol|State|For#|At|Waits for", all, t =>
-        [
-            Of($"<code>{t.Id}</code>"), t.Protocol, Badge(t.State == InDoubt ? "warn" : "plain", t.State), Words.Of(t.Age),
-            Prose(t.Place), Prose(t.Awaited),
-        ], "No transaction is in progress or in doubt.");
 
     public static Html StateMachines(IReadOnlyList<StateMachineStatus> all) =>
         Table("State machines", "State machine or map|Node|Condition|Size#|Limit#|Used|Version#|Problem", all, m =>

@@ -11,30 +11,34 @@ internal static class TransactionsCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
+        var details = new Option<bool>("--details") { Description = "Show one line for each coordinator and participant." };
         var command = new Command("transactions",
-            "List the transactions in progress, and what each waits for.") { json, ResolveTransactionCommand.Create() };
+            "List the transactions in progress, and what each waits for.") { details, json, ResolveTransactionCommand.Create() };
         var access = AccessOptions.Of(command);
-        command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
+        command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json), parsed.GetValue(details)));
         return command;
     }
 
-    private static async Task<int> RunAsync(Access access, bool json)
+    private static async Task<int> RunAsync(Access access, bool json, bool details)
     {
         var lists = await ClusterQuery.AskAsync(access, (connection, _) => AskAsync(connection.System));
-        var items = lists.SelectMany(l => l.Items.Select(t => (l.Process, Transaction: t))).OrderByDescending(t => t.Transaction.Age)
-            .ToList();
         if (json)
-        {
-            Terminal.Out.Line(Json.Text(new TransactionsJson(items.Count, [.. lists.Select(l => l.Process)],
-                [.. items.Select(i => new TransactionJson(
-                i.Transaction.Id.Value, Words.Of(i.Transaction.Protocol), i.Process, i.Transaction.Place, i.Transaction.State,
-                i.Transaction.Age.TotalSeconds, i.Transaction.Awaited))])));
-            return ExitCodes.Success;
-        }
-
-        foreach (var line in TransactionLines.Of(lists))
-            Terminal.Out.Line(line);
+            Terminal.Out.Line(Json.Text(JsonOf(lists)));
+        else
+            Terminal.Out.Lines(details ? TransactionLines.OfReports(lists) : TransactionLines.Of(lists));
         return ExitCodes.Success;
+    }
+
+    private static TransactionsJson JsonOf(IReadOnlyList<TransactionList> lists)
+    {
+        var reports = lists.SelectMany(list => list.Items, (list, t) =>
+            new TransactionJson(t.Id.Value, Words.Of(t.Protocol), list.Process, t.Place, t.State, t.Age.TotalSeconds, t.Awaited))
+            .OrderByDescending(t => t.Seconds).ToList();
+        var overview = TransactionOverview.Of(lists);
+        var summaries = overview.Transactions.Select(t => new TransactionSummaryJson(t.Id.Value, TransactionCause.RequestOf(t.Id),
+            Words.Of(t.Protocol), t.Cause.State, t.Age.TotalSeconds, t.Cause.Text, t.Cause.At, [.. t.Cause.Blockers.Select(id => id.Value)],
+            t.Blocks, t.IsRootBlocker));
+        return new TransactionsJson(reports.Count, [.. lists.Select(list => list.Process)], reports, [.. summaries], overview.Notes);
     }
 
     public static async Task<IReadOnlyList<TransactionList>> AskAsync(ActorSystem system)

@@ -101,6 +101,9 @@ internal sealed record DecidedJson(string Name, string? Value);
 internal sealed record TransactionJson(string Id, string Protocol, string Process, string Place, string State, double Seconds,
     string Awaited);
 
+internal sealed record TransactionSummaryJson(string Id, string Request, string Protocol, string State, double Seconds, string Cause,
+    string? At, IReadOnlyList<string> BlockedBy, int Blocks, bool RootBlocker);
+
 internal sealed record ParticipantJson(string Name, string State);
 
 internal sealed record ResolvedTransactionJson(string Id, string State, IReadOnlyList<ParticipantJson> Participants);
@@ -110,7 +113,8 @@ internal sealed record RefusedTransactionJson(string Id, string Reason);
 internal sealed record ResolvedTransactionsJson(IReadOnlyList<ResolvedTransactionJson> Transactions,
     IReadOnlyList<RefusedTransactionJson> Refused);
 
-internal sealed record TransactionsJson(int Count, IReadOnlyList<string> Answered, IReadOnlyList<TransactionJson> Transactions);
+internal sealed record TransactionsJson(int Count, IReadOnlyList<string> Answered, IReadOnlyList<TransactionJson> Transactions,
+    IReadOnlyList<TransactionSummaryJson> Summaries, IReadOnlyList<string> Notes);
 
 internal sealed record CopyJson(string Node, string State, long? Position);
 

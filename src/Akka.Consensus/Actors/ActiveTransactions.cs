@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 
@@ -14,12 +15,12 @@ internal sealed class ActiveTransactions : IExtension
     /// </summary>
     public const int MaxItems = 500;
 
-    private const int MaxAwaitedLength = 1024;
+    private const int MaxKeyLength = 100;
 
     private readonly ConcurrentDictionary<string, IReadOnlyList<Entry>> _entries = new();
 
     private sealed record Entry(TransactionId Id, CommitProtocol Protocol, string State, TimeSpan Since, string Awaited,
-        bool IsPrecautionary = false);
+        bool IsPrecautionary = false, string? Participant = null, QueueWait? Wait = null);
 
     /// <summary>Gets the instance of an ActorSystem.</summary>
     public static ActiveTransactions Get(ActorSystem system) => SystemExtension<ActiveTransactions>.Of(system, _ => new());
@@ -27,11 +28,11 @@ internal sealed class ActiveTransactions : IExtension
     /// <summary>
     /// Replaces the entries of a participant. The cost grows with the number of transactions, so do not call this for each message.
     /// </summary>
-    public void Update(string name, IReadOnlyCollection<Participant> branches) =>
-        Update(name, [.. branches.Where(b => b.State != BranchState.Done)
+    public void Update(string name, ParticipantRole role) =>
+        Update(name, [.. role.Branches.Where(b => b.State != BranchState.Done)
         .OrderBy(b => b.Since).Take(MaxItems)
         .Select(b => new Entry(b.Transaction.Id, b.Transaction.Protocol, NameOf(b.State), b.Since,
-            Shorten(b.IsInDoubt ? b.Awaited : "the application")))]);
+            Shorten(b.IsInDoubt ? b.Awaited : "the application"), Participant: b.Name, Wait: role.FindWait(b)))]);
 
     /// <summary>
     /// Replaces the entries of a node's coordinators. The cost grows with the number of transactions, so do not call this for each message.
@@ -64,7 +65,13 @@ internal sealed class ActiveTransactions : IExtension
         : null;
 
     private static TransactionStatus StatusOf(string place, Entry entry) =>
-        new(entry.Id, entry.Protocol, place, entry.State, Clock.Now - entry.Since, entry.Awaited);
+        new(entry.Id, entry.Protocol, place, entry.State, Clock.Now - entry.Since, entry.Awaited)
+        {
+            Participant = entry.Participant,
+            Wait = entry.Wait is { Key: { } key } ? entry.Wait with { Key = ShortenKey(key) } : entry.Wait,
+        };
+
+    private static string ShortenKey(string key) => PlainText.Shorten(key, MaxKeyLength) + (key.Length > MaxKeyLength ? "..." : "");
 
     private void Update(string name, IReadOnlyList<Entry> entries)
     {
@@ -74,7 +81,7 @@ internal sealed class ActiveTransactions : IExtension
             Forget(name);
     }
 
-    private static string Shorten(string awaited) => PlainText.Shorten(awaited, MaxAwaitedLength);
+    private static string Shorten(string awaited) => PlainText.Shorten(awaited, TransactionStatus.MaxAwaitedLength);
 
     private static string NameOf(BranchState state) => state switch
     {

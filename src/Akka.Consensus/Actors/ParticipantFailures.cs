@@ -5,6 +5,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Internals;
 
@@ -96,6 +97,19 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
             return _failures.GetValueOrDefault(name) is { FailedWrites: 0 or >= MinFailedWrites } last && Clock.Now - last.At < Lifetime
                 ? last.Cause
                 : null;
+        }
+    }
+
+    /// <summary>The latest lasting failures.</summary>
+    public List<ParticipantFault> ListLasting(int count)
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. _failures.Keys.Where(name => PlainText.IsValid(name, Transaction.MaxNameLength))
+                    .Select(name => new ParticipantFault(name, FindLasting(name))).Where(fault => fault.Cause is not null).TakeLast(count),
+            ];
         }
     }
 

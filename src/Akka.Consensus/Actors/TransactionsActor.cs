@@ -24,6 +24,11 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
 
     private const int MaxProblems = 3;
 
+    // With these limits, the faults and the addresses fit into a frame beside the transactions.
+    private const int MaxFaults = 8;
+    private const int MaxAsked = 256;
+    private const int MaxAskedBytes = 24 * 1024;
+
     private static readonly RoleAddress Receiver = new(Role.Participant, Name);
 
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
@@ -31,7 +36,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     private readonly ActiveTransactions _active;
     private readonly Peers _peers;
     private readonly QueryRateLimit _limit = new();
-    private IReadOnlyList<TransactionStatus>? _list;
+    private TransactionList? _list;
     private bool _hadProblems;
     private readonly Tunnels _tunnels = new(Context, MaxTunnels, (packet, _) => packet.Message is TransactionList);
 
@@ -104,13 +109,33 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
             return;
         }
 
-        _list ??= Pieces.Of(_active.List(), t => t.Size, maxItems: ActiveTransactions.MaxItems).FirstOrDefault() ?? [];
-        Sender.Tell(new Packet(packet.From, new TransactionList(self.ToString(), _list)));
+        _list ??= List($"{self}");
+        Sender.Tell(new Packet(packet.From, asked.IsForwarded ? _list : _list with { Asked = ListExpected() }));
         if (asked.IsForwarded)
             return;
         var back = _tunnels.To(Sender);
         foreach (var other in _peers.Members.Concat(_peers.Places).Where(a => a != self).Distinct())
             Remote(other).Tell(packet with { Message = asked with { IsForwarded = true } }, back);
+    }
+
+    private TransactionList List(string process)
+    {
+        var all = _active.List();
+        var oldest = Pieces.Of(all, t => t.Size, maxItems: ActiveTransactions.MaxItems).FirstOrDefault() ?? [];
+        return new TransactionList(process, oldest)
+        {
+            Node = _settings.NodeId.Value,
+            IsTruncated = oldest.Count < all.Count || oldest.Count == ActiveTransactions.MaxItems,
+            Faults = ParticipantFailures.Of(_system).ListLasting(MaxFaults),
+        };
+    }
+
+    /// <summary>The last address of a replaced voter stays known, but no response is expected from there.</summary>
+    private IReadOnlyList<string> ListExpected()
+    {
+        var nodes = _peers.Known.Where(_peers.IsPresent).Select(node => _peers.Find(node)).OfType<Akka.Actor.Address>();
+        var addresses = _peers.Members.Concat(nodes).Distinct().Select(address => $"{address}");
+        return Pieces.Of(addresses, address => WireSize.Of(address), MaxAskedBytes, MaxAsked).FirstOrDefault() ?? [];
     }
 
     private IActorRef Remote(Akka.Actor.Address node) =>

@@ -1,4 +1,5 @@
 using Akka.Consensus.Security;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Inspection;
@@ -30,7 +31,7 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
         ["history"] = "Show the most recent events of the named lock.",
         ["cluster"] = "List the voters, or with 'members' or 'actors' the members, singletons and shards of the Akka cluster.",
         ["state-machines"] = "List the replicated state machines and their condition on each node.",
-        ["transactions"] = "List the active transactions, with their state and what they are waiting for.",
+        ["transactions"] = "List the active transactions and why they wait, or with 'details' what each node and participant reports.",
     }.AsReadOnly();
 
     /// <summary>
@@ -71,10 +72,11 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
             ("cluster", ["down" or "leave", _] or ["down" or "leave", _, "--force"]) =>
                 [await RemoveAsync(arguments!, stop).ConfigureAwait(false)],
             ("state-machines", []) => GroupLines.OfStateMachines(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
-            ("transactions", []) => await TransactionsAsync(stop).ConfigureAwait(false),
+            ("transactions", []) => TransactionLines.Of(await TransactionsAsync(stop).ConfigureAwait(false)),
+            ("transactions", ["details" or "--details"]) => TransactionLines.OfReports(await TransactionsAsync(stop).ConfigureAwait(false)),
             _ => throw new ArgumentException($"The command '{name}' is unknown, or has the wrong arguments. The commands are status, "
                 + "blockers, top, locks [NAME], sessions, log, history NAME, cluster [members | actors | down MEMBER | leave MEMBER], "
-                + "state-machines and transactions.", nameof(name)),
+                + "state-machines and transactions [details].", nameof(name)),
         };
         return [.. lines.Select(Printable.Text)];
     }
@@ -86,16 +88,14 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
         ? new MemberRemoval(locks, arguments[1], isGraceful: arguments[0] == "leave", isForced: arguments.Count > 2).RunAsync(by, stop)
         : throw new UnauthorizedAccessException("These commands are read-only. Set ConsensusCommands.Operator to allow changes.");
 
-    private async Task<IEnumerable<string>> TransactionsAsync(CancellationToken stop)
+    private async Task<IReadOnlyList<TransactionList>> TransactionsAsync(CancellationToken stop)
     {
         // Transactions need actors, so a simulation has none.
         if (locks is not ReplicatedLocks { System: { } system })
-            return TransactionLines.Of([]);
+            return [];
         var patience = Consensus.Get(system).Settings.RequestTimeout;
         var lists = await TransactionLists.AskAsync(system, TransactionLines.Wait, patience).WaitAsync(stop).ConfigureAwait(false);
-        return lists.Count > 0
-            ? TransactionLines.Of(lists)
-            : throw new ConsensusUnavailableException($"No node responded within {Durations.Text(patience)}.");
+        return lists.Count > 0 ? lists : throw new ConsensusUnavailableException($"No node responded within {Durations.Text(patience)}.");
     }
 
     private async Task<IEnumerable<string>> EventsAsync(string? name, CancellationToken stop)

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 
 namespace Akka.Consensus.Serialization;
 
@@ -19,11 +20,20 @@ internal sealed record ListTransactions : IMessage
 /// <param name="Items">The transactions.</param>
 internal sealed record TransactionList(string Process, IReadOnlyList<TransactionStatus> Items) : IMessage
 {
-    /// <summary>Those of <see cref="ListTransactions.Suspects"/> that belong to the process, and cannot vote.</summary>
+    /// <summary>The process's participants that cannot vote: those among the query's suspects, or else the latest.</summary>
     public IReadOnlyList<ParticipantFault> Faults { get; init; } = [];
 
     /// <summary>The problems of the process, which it sends to the nodes without a query.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
+
+    /// <summary>The process's node id, or empty. Null if the list came from or through release 0.6, and lacks the newer fields.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>Whether the process may have more transactions than <see cref="Items"/>.</summary>
+    public bool IsTruncated { get; init; }
+
+    /// <summary>The processes that should respond. Only the process that forwards the query lists them.</summary>
+    public IReadOnlyList<string> Asked { get; init; } = [];
 }
 
 /// <summary>An active transaction, as one process sees it.</summary>
@@ -36,9 +46,18 @@ internal sealed record TransactionList(string Process, IReadOnlyList<Transaction
 internal sealed record TransactionStatus(TransactionId Id, CommitProtocol Protocol, string Place, string State, TimeSpan Age,
     string Awaited)
 {
+    public const int MaxAwaitedLength = 1024;
+
+    /// <summary>The name by which the transaction has enlisted the participant; null from a coordinator, and from release 0.6.</summary>
+    public string? Participant { get; init; }
+
+    /// <summary>What the transaction waits for in the participant's queue; null if it does not wait, and from release 0.6.</summary>
+    public QueueWait? Wait { get; init; }
+
     /// <summary>Whether its place waits for the decision.</summary>
     public bool IsUndecided => State is "in doubt" or "pre-committed" or "undecided";
 
-    /// <summary>An upper bound on the serialized size, in bytes, in any encoding of the wire format.</summary>
-    public int Size => 64 + 3 * (Id.Value.Length + Place.Length + State.Length + Awaited.Length);
+    /// <summary>An upper bound on the serialized size, in bytes.</summary>
+    public int Size => WireSize.Of(2, Id.Value, Place, State, Awaited, Participant)
+        + (Wait is null ? 0 : WireSize.Of(2, Wait.Blocker.Value, Wait.Key));
 }

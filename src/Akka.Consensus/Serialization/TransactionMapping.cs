@@ -1,6 +1,5 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
@@ -87,7 +86,7 @@ internal static class TransactionMapping
             {
                 List = new Proto.ListTransactions { IsForwarded = list.IsForwarded, Suspects = { list.Suspects } },
             },
-            TransactionList listed => new Proto.TransactionMessage { Listed = Write(listed) },
+            TransactionList listed => new Proto.TransactionMessage { Listed = TransactionListMapping.ToProto(listed) },
             _ => null,
         };
         return to.Transaction is not null;
@@ -170,17 +169,7 @@ internal static class TransactionMapping
             new StateReport(FromProto(from.StateReport.Transaction), from.StateReport.IsPreCommitted, from.StateReport.HasRecovered),
         Body.NoDecision => new NoDecision(FromProto(from.NoDecision)),
         Body.List => new ListTransactions { IsForwarded = from.List.IsForwarded, Suspects = [.. from.List.Suspects] },
-        Body.Listed =>
-            new TransactionList(from.Listed.Process, [.. from.Listed.Items.Select(t => new TransactionStatus(new TransactionId(t.Id),
-            (CommitProtocol)t.Protocol, t.Place, t.State, TimeSpan.FromTicks(t.AgeTicks), t.Awaited))])
-            {
-                Faults =
-                [
-                    .. from.Listed.NonParticipants.Select(name => new ParticipantFault(name, Cause: null)),
-                    .. from.Listed.Faults.Select(fault => new ParticipantFault(fault.Name, fault.Cause)),
-                ],
-                Problems = [.. from.Listed.Problems],
-            },
+        Body.Listed => TransactionListMapping.FromProto(from.Listed),
         _ => throw CommandMapping.Unknown("message about a transaction"),
     };
 
@@ -326,30 +315,6 @@ internal static class TransactionMapping
         IsPreCommitted = report.IsPreCommitted,
         HasRecovered = report.HasRecovered,
     };
-
-    private static Proto.TransactionList Write(TransactionList list)
-    {
-        var proto = new Proto.TransactionList
-        {
-            Process = list.Process,
-            NonParticipants = { list.Faults.Where(f => f.Cause is null).Select(f => f.Name) },
-            Faults =
-            {
-                list.Faults.Where(f => f.Cause is not null).Select(f => new Proto.ParticipantFault { Name = f.Name, Cause = f.Cause }),
-            },
-            Problems = { list.Problems },
-        };
-        proto.Items.AddRange(list.Items.Select(t => new Proto.TransactionStatus
-        {
-            Id = t.Id.Value,
-            Protocol = (int)t.Protocol,
-            Place = t.Place,
-            State = t.State,
-            AgeTicks = t.Age.Ticks,
-            Awaited = t.Awaited,
-        }));
-        return proto;
-    }
 
     private static Proto.CollectedVotes Write(Collected collected) => new()
     {

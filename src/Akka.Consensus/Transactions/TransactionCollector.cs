@@ -45,7 +45,10 @@ internal sealed class TransactionCollector : UntypedActor, IWithTimers
             case Packet { Message: TransactionList list }:
                 if (_answers.Count == 0)
                     Timers.StartSingleTimer(End.Instance, End.Instance, _wait);
-                _answers[list.Process] = list;
+
+                // A repeat may go to another contact, and reach this process as a forwarded query.
+                var asked = list.Asked.Count == 0 && _answers.TryGetValue(list.Process, out var earlier) ? earlier.Asked : list.Asked;
+                _answers[list.Process] = list with { Asked = asked };
                 break;
             case Again:
                 Ask();

@@ -177,6 +177,16 @@ public sealed class TransactionWireSpec : IDisposable
         _wire.AssertComesBack(new ListTransactions { IsForwarded = true });
         _wire.AssertComesBack(new TransactionList("akka://a",
             [new TransactionStatus(Id, CommitProtocol.ThreePhase, "here", "in doubt", TimeSpan.FromSeconds(1), "c")]));
+        foreach (var key in new[] { "ada", "", null })
+        {
+            var queued = new TransactionStatus(Id, CommitProtocol.TwoPhase, "here", "preparing", TimeSpan.Zero, "")
+            {
+                Participant = "entity:wallet/ada",
+                Wait = new(QueueWaitKind.Queue, Id, key, Others: 2),
+            };
+            _wire.AssertComesBack(new TransactionList("akka://a", [queued]) { Node = key, IsTruncated = true, Asked = ["akka://b"] });
+        }
+
         _wire.AssertComesBack(new TransactionList("akka://a", []) { Faults = [new("a", Cause: null), new("b", "cannot recover.")] });
     }
 

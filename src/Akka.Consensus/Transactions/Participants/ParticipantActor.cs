@@ -417,7 +417,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             case ParticipantTimers.Due:
                 Role.Tick(Clock.Now, Output);
                 _traces.Tick();
-                Wiring.Active.Update(Wiring.Name, Role.Branches);
+                Wiring.Active.Update(Wiring.Name, Role);
                 return true;
             default:
                 return _snapshots.Handle(message);

@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Serialization;
+
+namespace Akka.Consensus.Inspection;
+
+/// <summary>Reads the names of participants and nodes in the reports of transactions, also in those of release 0.6.</summary>
+internal static partial class ParticipantNames
+{
+    /// <summary>The name as the application wrote it: <c>wallet/ada</c> for an entity, or the path below <c>/user</c>.</summary>
+    public static string Short(string name)
+    {
+        if (MovableParticipants.EntityIdIn(name) is { } id)
+            return $"{Uri.UnescapeDataString(MovableParticipants.RouteOf(name).Split(':', 2)[1])}/{id}";
+        if (EntityPath().Match(name) is { Success: true } entity)
+            return Uri.UnescapeDataString($"{entity.Groups["type"]}/{entity.Groups["id"]}");
+        return UserPath().Match(name) is { Success: true } path ? path.Groups["path"].Value : name;
+    }
+
+    /// <summary>The host and port in an address or an actor path; null if it has none.</summary>
+    public static string? HostOf(string path) => Host().Match(path) is { Success: true } found ? found.Groups["host"].Value : null;
+
+    /// <summary>The names in a coordinator's <see cref="TransactionStatus.Awaited"/>. An entity's id may contain a comma.</summary>
+    public static List<string> AwaitedBy(TransactionStatus coordinator)
+    {
+        var names = Separator().Split(coordinator.Awaited).Where(name => name.Length > 0).ToList();
+
+        // A list that was cut ends within a name.
+        return coordinator.Awaited.Length >= TransactionStatus.MaxAwaitedLength - 1 ? names[..^1] : names;
+    }
+
+    /// <summary>Whether a report is that of the participant that a transaction has enlisted under this name.</summary>
+    public static bool IsFrom(TransactionStatus report, string name)
+    {
+        if (report.Participant is not null || !MovableParticipants.IsName(name))
+            return name == (report.Participant ?? report.Place);
+
+        // Release 0.6 reports only the actor's path. A singleton is a child of its manager.
+        var (path, wanted) = (Short(report.Place), Short(name));
+        return path == wanted || (MovableParticipants.EntityIdIn(name) is null && path.StartsWith($"{wanted}/", StringComparison.Ordinal));
+    }
+
+    [GeneratedRegex("^akka[^/]*//[^/]*/system/[^/]+/(?<type>[^/]+)/[^/]+/(?<id>[^/]+)")]
+    private static partial Regex EntityPath();
+
+    [GeneratedRegex("^(akka[^/]*//|singleton:)[^/]*/(user/)?(?<path>.+)")]
+    private static partial Regex UserPath();
+
+    [GeneratedRegex("^akka[^/]*//[^/@]*@(?<host>[^/]+)")]
+    private static partial Regex Host();
+
+    [GeneratedRegex(@", (?=entity:|singleton:|akka[.\w]*://|acceptor )")]
+    private static partial Regex Separator();
+}

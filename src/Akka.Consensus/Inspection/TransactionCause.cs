@@ -1,0 +1,143 @@
+using System.Text.RegularExpressions;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
+using Akka.Consensus.Serialization;
+
+namespace Akka.Consensus.Inspection;
+
+/// <summary>Why a transaction has not ended.</summary>
+/// <param name="State">The state of the whole transaction.</param>
+/// <param name="Text">The cause, for people.</param>
+/// <param name="At">The host and port of the first participant in the text; null if unknown.</param>
+internal sealed partial record TransactionCause(string State, string Text, string? At = null)
+{
+    private const int MaxNamed = 3;
+    private const string Acceptor = "acceptor ";
+    private const string Coordinator = "coordinator ";
+    private const string Majority = "a majority of ";
+
+    /// <summary>The transactions that it waits for.</summary>
+    public IReadOnlyList<TransactionId> Blockers { get; private init; } = [];
+
+    /// <summary>The id that the caller gave. <c>ExecuteAsync</c> appends a random number to it for each attempt.</summary>
+    public static string RequestOf(TransactionId id) => AttemptSuffix().Replace(id.Value, "");
+
+    /// <summary>
+    /// Most reports name a symptom: each participant that has voted waits for the voters, and each voter for the others. So the causes are
+    /// tried in a fixed order, and the voters are named only if they did not respond, or if no participant explains the wait.
+    /// </summary>
+    /// <param name="reports">All reports of one transaction.</param>
+    /// <param name="responders">The ids of the nodes that responded; null if unknown.</param>
+    /// <param name="faults">Why participants cannot start or write, by their names.</param>
+    public static TransactionCause Of(IReadOnlyList<TransactionStatus> reports, IReadOnlySet<string>? responders,
+        IReadOnlyDictionary<string, string> faults) =>
+        FindUnconfirmed(reports, faults) ?? FindUnreachableDeciders(reports, responders) ?? FindPreparing(reports)
+        ?? FindSilent(reports, faults) ?? DescribeUndecided(reports);
+
+    private static TransactionCause? FindUnconfirmed(IReadOnlyList<TransactionStatus> reports, IReadOnlyDictionary<string, string> faults)
+    {
+        // Of several coordinators, the one with the shortest list has heard the most.
+        var decided = reports.Where(r => r.State is "committed" or "aborted").MinBy(r => r.Awaited.Length);
+        var finishing = reports.Where(r => r.State == "finishing").ToList();
+        if (decided is null && finishing.Count == 0)
+            return null;
+        var (state, decision) = (decided?.State ?? "decided", decided?.State switch
+        {
+            "committed" => "the commit",
+            "aborted" => "the abort",
+            _ => "the decision",
+        });
+        var names = decided is null ? [] : ParticipantNames.AwaitedBy(decided);
+        return Join(state,
+        [
+            .. finishing.Select(r => ($"{NameOf(r)} is still applying {decision}", r.Place)),
+            .. names.Where(name => !finishing.Exists(r => ParticipantNames.IsFrom(r, name)))
+                .Select(name => (WithFault(name, faults, $"has not confirmed {decision}"), name)),
+        ]) ?? new(state, $"a participant has not confirmed {decision}");
+    }
+
+    private static TransactionCause? FindUnreachableDeciders(IReadOnlyList<TransactionStatus> reports, IReadOnlySet<string>? responders)
+    {
+        if (responders is null)
+            return null;
+        if (CoordinatorOf(reports) is { } coordinator && !responders.Contains(coordinator))
+            return new(UndecidedState(reports), $"waits for the decision of coordinator {coordinator}, which did not respond");
+        var acceptors = AcceptorsOf(reports);
+        var silent = acceptors.Where(acceptor => !responders.Contains(acceptor)).ToList();
+        return silent.Count > 0 && 2 * silent.Count >= acceptors.Count
+            ? new(UndecidedState(reports), $"has no quorum, because its acceptors {string.Join(", ", silent)} did not respond")
+            : null;
+    }
+
+    private static TransactionCause? FindPreparing(IReadOnlyList<TransactionStatus> reports)
+    {
+        var unvoted = reports.Where(r => r.State == "preparing").OrderBy(r => r.Wait is null).ToList();
+        List<TransactionId> blockers = [.. unvoted.Select(r => r.Wait).OfType<QueueWait>().Select(o => o.Blocker).Distinct()];
+        var cause = Join(blockers.Count > 0 ? "waiting" : "preparing",
+            [.. unvoted.Select(r => (r.Wait is { } wait ? Describe(wait, NameOf(r)) : $"{NameOf(r)} has not voted", r.Place))]);
+        return cause is null ? null : cause with { Blockers = blockers };
+    }
+
+    /// <summary>A coordinator of Paxos Commit sees no vote until all are cast, so it also awaits the participants in doubt.</summary>
+    private static TransactionCause? FindSilent(IReadOnlyList<TransactionStatus> reports, IReadOnlyDictionary<string, string> faults)
+    {
+        // Other voters only ask for the outcome, and await every participant.
+        var own = CoordinatorOf(reports) is { } node ? Coordinator + node : null;
+        var silent = reports.Where(r => r.State == "undecided" && (own is null || r.Place == own)).SelectMany(ParticipantNames.AwaitedBy)
+            .Distinct().Where(name => After(Acceptor, name) is null && !reports.Any(r => ParticipantNames.IsFrom(r, name)));
+        return Join("preparing", [.. silent.Select(name => (WithFault(name, faults, "has not voted, or cannot be reached"), name))]);
+    }
+
+    private static TransactionCause DescribeUndecided(IReadOnlyList<TransactionStatus> reports)
+    {
+        var deciders = (CoordinatorOf(reports), AcceptorsOf(reports)) switch
+        {
+            ({ } coordinator, _) => Coordinator + coordinator,
+            (_, [_, ..] acceptors) => Majority + string.Join(", ", acceptors),
+            _ => "its participants",
+        };
+        var isListCut = reports.Any(r => r.State == "undecided" && r.Awaited.Length >= TransactionStatus.MaxAwaitedLength - 1);
+        return new(UndecidedState(reports), $"waits for {(isListCut ? "further votes, or for " : "")}the decision of {deciders}");
+    }
+
+    private static string Describe(QueueWait wait, string participant)
+    {
+        var blocker = RequestOf(wait.Blocker) + (wait.Others > 0 ? $" and {wait.Others} more" : "");
+        return wait switch
+        {
+            { Kind: QueueWaitKind.SameRequest } => $"waits at {participant} for another attempt of its request, {wait.Blocker}",
+            { Kind: QueueWaitKind.Holder, Key: { } key } => $"waits for key '{key}' of {participant}, held by {blocker}",
+            { Kind: QueueWaitKind.Holder } => $"waits for exclusive use of {participant}, in use by {blocker}",
+            { Key: { } key } => $"waits for key '{key}' of {participant}, queued behind {blocker}",
+            _ => $"waits for {participant}, queued behind {blocker}",
+        };
+    }
+
+    private static TransactionCause? Join(string state, List<(string Text, string Place)> parts) => parts.Count == 0 ? null : new(state,
+        string.Join("; ", parts.Take(MaxNamed).Select(part => part.Text))
+        + (parts.Count > MaxNamed ? $"; and {Words.Count(parts.Count - MaxNamed, "more participant")}" : ""),
+        ParticipantNames.HostOf(parts[0].Place));
+
+    private static string WithFault(string name, IReadOnlyDictionary<string, string> faults, string otherwise) =>
+        $"{ParticipantNames.Short(name)} {faults.GetValueOrDefault(name, otherwise)}";
+
+    private static string NameOf(TransactionStatus report) => ParticipantNames.Short(report.Participant ?? report.Place);
+
+    private static bool IsInDoubt(TransactionStatus report) => report.State is "in doubt" or "pre-committed";
+
+    private static string UndecidedState(IReadOnlyList<TransactionStatus> reports) => reports.Any(IsInDoubt) ? "in doubt" : "undecided";
+
+    /// <summary>The node that decides a two-phase or three-phase commit, if a participant in doubt names it.</summary>
+    private static string? CoordinatorOf(IReadOnlyList<TransactionStatus> reports) =>
+        reports.Where(IsInDoubt).Select(r => After(Coordinator, r.Awaited)).OfType<string>().FirstOrDefault();
+
+    private static List<string> AcceptorsOf(IReadOnlyList<TransactionStatus> reports) =>
+        reports.Select(r => After(Majority, r.Awaited)?.Split(", ") ?? After(Acceptor, r.Awaited)?.Split($", {Acceptor}"))
+            .OfType<string[]>().FirstOrDefault()?.ToList() ?? [];
+
+    private static string? After(string prefix, string text) =>
+        text.StartsWith(prefix, StringComparison.Ordinal) ? text[prefix.Length..] : null;
+
+    [GeneratedRegex(@"(?<=.)\.[0-9a-f]{16}\z", RegexOptions.Singleline)]
+    private static partial Regex AttemptSuffix();
+}
