@@ -68,6 +68,25 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     }
 
     [Fact]
+    public async Task It_should_replace_a_singleton_of_the_props_and_not_report_a_late_former_instance()
+    {
+        await StartShopAsync();
+        var old = await StartShopAsync(akka =>
+            akka.WithSingleton<Samples.Invoices>("invoices", PropsOf("invoices"), new ClusterSingletonOptions { Role = "sql" }), "sql");
+        Assert.IsType<Committed>(await SellAsync(old, "first"));
+        var host = await StartShopAsync(akka => akka.WithPostgresParticipant<Samples.Invoices>("invoices", _source, role: "sql"), "sql");
+        Assert.IsType<Committed>(await SellAsync(host, "second"));
+
+        await old.StopAsync();
+        Assert.IsType<Committed>(await SellAsync(host, "first"));
+        Assert.Equal(3, NumberIn(await SellAsync(host, "third")));
+        await new PreparedTransactions(_source, "invoices").BeginIncarnationAsync(CancellationToken.None);
+
+        Assert.Equal(4, NumberIn(await SellAsync(host, "fourth")));
+        Assert.Empty(ParticipantProblems.Of(host.System()).Degrading);
+    }
+
+    [Fact]
     public async Task Plain_actors_with_one_persistence_id_should_be_reported_and_the_singleton_should_take_over_their_journal()
     {
         var (first, second) = (await StartShopAsync(), await StartShopAsync());
@@ -181,10 +200,12 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     private Task UntilInvoicesAsync(long count) =>
         UntilAsync(() => count.Equals(_server.Execute(_database, "SELECT count(*) FROM invoices")));
 
+    private Props PropsOf(string persistenceId) => PostgresParticipant.Props(persistenceId, _source, async (transaction, operation, stop) =>
+        (await new Samples.Invoices().ExecuteAsync(transaction, operation, stop)).Refusal?.Reason);
+
     private async Task<IActorRef> StartPlainAsync(IHost host, string persistenceId, string sale)
     {
-        var actor = host.System().ActorOf(PostgresParticipant.Props(persistenceId, _source, async (transaction, operation, stop) =>
-            (await new Samples.Invoices().ExecuteAsync(transaction, operation, stop)).Refusal?.Reason), "invoices");
+        var actor = host.System().ActorOf(PropsOf(persistenceId), "invoices");
         ActorRegistry.For(host.System()).Register<Samples.Invoices>(actor, overwrite: true);
         Assert.IsType<Committed>(await SellAsync(host, sale));
         return actor;
