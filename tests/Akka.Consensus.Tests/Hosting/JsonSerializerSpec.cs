@@ -7,7 +7,6 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
-using Manual;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
