@@ -38,6 +38,8 @@ internal static class RequestMutants
             new RequestCores { NewExecution = (request, deadline, settings) => new NoBarrier(request, deadline, settings) }),
         Storing("a result is not stored", change => change is Prepared prepared ? prepared with { Result = null } : change),
         Storing("a refusal's receipt is not stored", change => change is Refused refused ? refused with { Receipt = null } : change),
+        Storing("a refusal's value is not stored", change =>
+            change is Refused { Receipt: { } receipt } refused ? refused with { Receipt = receipt with { Result = null } } : change),
         New("the digest is ignored", RequestOracles.TrueOutcome,
             new RequestCores { NewExecution = (request, deadline, settings) => new AnyDigest(request, deadline, settings) }),
         .. SilenceMutants.All,
