@@ -65,7 +65,10 @@ internal sealed class ParticipantMoves(Bank bank, Prng random) : Observer
         void RefuseUnvoted()
         {
             foreach (var branch in former.Core.Branches.Where(b => b.IsPreparing).ToList())
-                former.Core.Answer(now, branch.Transaction.Id, Vote.No, Ledger.IsTooLow, effects);
+            {
+                former.Core.Reject(now, branch.Transaction.Id, AbortCause.Refused, Ledger.IsTooLow, effects,
+                    Requests.RequestOracles.RefusalBy(branch.Name));
+            }
         }
     }
 
