@@ -123,8 +123,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// subscribers or start a timer here. It is not called in recovery, for an abort, or for a read. An exception is only logged.
     /// </summary>
     /// <remarks>
-    /// A crash can skip the call. So restart timers in <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/>
-    /// for work that must not be lost.
+    /// A crash or a stop can skip the call. So restart timers in <see cref="ParticipantActor.Recovered"/>, and use
+    /// <see cref="CommittedOperations"/> for work that must not be lost.
     /// </remarks>
     /// <param name="committed">The operation, and its transaction.</param>
     protected virtual void OnCommitted(CommittedOperation committed)

@@ -23,10 +23,11 @@ internal static partial class Samples
         public DbSet<Invoice> Invoices => Set<Invoice>();
     }
 
-    public sealed class InvoiceHandler(ShopDb db) : IPostgresHandler
+    public sealed class InvoiceHandler(DbContextOptions<ShopDb> options) : IPostgresHandler
     {
         public async Task<PostgresVote> ExecuteAsync(DbTransaction transaction, object operation, CancellationToken cancellationToken)
         {
+            await using var db = new ShopDb(options);       // not an injected one, which a pool might hand out again
             db.Database.SetDbConnection(transaction.Connection);
             await db.Database.UseTransactionAsync(transaction, cancellationToken);
 

@@ -1,4 +1,4 @@
-// Packages: Akka.Consensus
+// Packages: Akka.Consensus, Akka.Hosting
 using Akka.Actor;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
