@@ -100,10 +100,10 @@ internal static class RequestMapping
         query.IsFenced, query.HasBarrierSeed ? query.BarrierSeed : null);
 
     public static Proto.ReceiptReport ToProto(ReceiptReport report) =>
-        new() { Client = report.Client.Value, Number = report.Number, Receipt = ToProto(report.Receipt) };
+        new() { Client = report.Client.Value, Number = report.Number, Receipt = ToProto(report.Receipt), Barrier = report.Barrier };
 
     public static ReceiptReport FromProto(Proto.ReceiptReport report) =>
-        new(new ClientId(report.Client), report.Number, FromProto(report.Receipt));
+        new(new ClientId(report.Client), report.Number, FromProto(report.Receipt)) { Barrier = report.Barrier };
 
     private static Proto.RequestKey ToProto(UInt128 key) => new() { High = (ulong)(key >> 64), Low = (ulong)(key & ulong.MaxValue) };
 

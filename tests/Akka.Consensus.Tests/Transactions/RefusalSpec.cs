@@ -51,6 +51,20 @@ public sealed class RefusalSpec(TransactionNode node) : IClassFixture<Transactio
             node.Begin(order, (show, new Book(seat)), (other, new Book(seat))).ExecuteAsync(Patience);
     }
 
+    [Fact(DisplayName = "The round after a failed precondition should need only one attempt")]
+    public async Task The_next_round_should_pass_the_barrier()
+    {
+        var (show, order) = (Start("rounds"), new TransactionOptions { Id = "order" });
+        await node.Begin(new(), (show, new Book(1))).ExecuteAsync(Patience);
+        Assert.IsType<Aborted>(await node.Begin(order, (show, new Book(1))).ExecuteAsync(Patience));
+        using var traces = new Telemetry.Traces();
+
+        var (trace, round) = traces.Run(() => node.Begin(order, (show, new Book(2))).ExecuteAsync(Patience));
+
+        Assert.IsType<Committed>(await round);
+        Assert.Single(traces.Ended(trace, "attempt"));
+    }
+
     [Fact(DisplayName = "A value that is too large should abort as Failed, and a replaced reason should not get the value of another")]
     public async Task A_wrong_value_should_not_be_returned()
     {

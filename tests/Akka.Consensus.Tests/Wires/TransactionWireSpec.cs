@@ -102,6 +102,7 @@ public sealed class TransactionWireSpec : IDisposable
         new ReceiptReport(Client, 5, Receipt),
         new ReceiptReport(Client, 5, null),
         new GetReceipt(Client, 6, "c", Tag.Key, IsFenced: true, BarrierSeed: 3),
+        new ReceiptReport(Client, 6, null) { Barrier = 9 },
         new Voted(TwoPhase, Vote.No, "taken", new VoteDetail(0, AbortCause.Precondition, Operation)),
         new Core.AtomicCommit.Prepare(TwoPhase, Operation, Tag with { LongId = new(new string('x', 128)) }) { TraceParent = "00-1" },
         new Voted(TwoPhase, Vote.No, "barred", new VoteDetail(0, AbortCause.Conflict) { Barrier = 9 }),

@@ -17,7 +17,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
 
     // The participants that are known to be unresponsive or broken, when the call gives up.
     private ImmutableHashSet<int> _skipped = [];
-    private RequestTag _request = request with { Barriers = [0] };
+    private RequestTag _request = request.Barriers.Count > 0 ? request : request with { Barriers = [0] };
     private Abort? _abort;
     private string? _lastConflict;
     private bool _mayRetry;

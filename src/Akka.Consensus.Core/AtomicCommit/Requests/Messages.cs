@@ -51,7 +51,11 @@ internal sealed record GetReceipt(ClientId Client, long Number, string Participa
 internal sealed record ReceiptQuery(ClientId Client, long Number, UInt128 Key, bool IsFenced, long? BarrierSeed = null) : IMessage;
 
 /// <summary>A participant's receipt; null if it has none, and no attempt of the request is queued or in doubt there.</summary>
-internal sealed record ReceiptReport(ClientId Client, long Number, Receipt? Receipt) : IReply;
+internal sealed record ReceiptReport(ClientId Client, long Number, Receipt? Receipt) : IReply
+{
+    /// <summary>The token of the <see cref="RequestBarrier"/> that the query has asked for; 0 for none.</summary>
+    public long Barrier { get; init; }
+}
 
 /// <summary>A participant's reminder to wound the younger holders for which requests still wait.</summary>
 internal sealed record WoundsDue : IMessage;

@@ -11,8 +11,8 @@ internal sealed record RequestBarrier(UInt128 Key, long Token, TimeSpan At);
 /// <summary>The barriers of one participant. Not thread-safe.</summary>
 /// <remarks>
 /// An attempt of a cancelled call may still be on its way when a repeat gives up, and no lookup can see it there. So the repeat raises a
-/// barrier before it reports an abort. A caller learns the token only from a no vote, so no attempt that has already begun can carry it.
-/// A later call learns it, and tries again. Unlike an order by timestamps, this needs no agreement of the callers' clocks.
+/// barrier before it reports an abort. The token is revealed only when it is stored, so no attempt that has already begun can carry it.
+/// A later call has it from the report or from a no vote. Unlike an order by timestamps, this needs no agreement of the callers' clocks.
 /// </remarks>
 internal sealed class RequestBarriers(CommitSettings settings)
 {
@@ -27,6 +27,9 @@ internal sealed class RequestBarriers(CommitSettings settings)
 
     public bool IsFull => _byTime.Count >= Capacity;
 
+    /// <summary>The token of a request's barrier; 0 for none.</summary>
+    public long TokenOf(UInt128 key) => _byKey.GetValueOrDefault(key)?.Token ?? 0;
+
     /// <summary>The token that an attempt lacks; null if it may pass.</summary>
     public long? MissingFrom(RequestTag request) =>
         request.Barriers.Count > 0 && _byKey.TryGetValue(request.Key, out var barrier) && !request.Barriers.Contains(barrier.Token)
@@ -40,7 +43,7 @@ internal sealed class RequestBarriers(CommitSettings settings)
     public RequestBarrier Next(ReceiptQuery query, TimeSpan wallClock)
     {
         var token = Fingerprint.Empty;
-        token.Add(_byKey.GetValueOrDefault(query.Key)?.Token ?? 0);
+        token.Add(TokenOf(query.Key));
         token.Add(query.Client.Value);
         token.Add(query.BarrierSeed!.Value);
         return new RequestBarrier(query.Key, 1 + (long)(token.Value % Command.MaxNumber), wallClock);

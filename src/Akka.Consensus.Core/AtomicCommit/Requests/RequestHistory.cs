@@ -107,7 +107,11 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
         }
 
         foreach (var (from, query) in _queries.Distinct())
-            effects.SendWhenDurable(from, new ReceiptReport(query.Client, query.Number, Receipts.Find(query.Key)));
+        {
+            var barrier = query.BarrierSeed is null ? 0 : _barriers.TokenOf(query.Key);
+            effects.SendWhenDurable(from, new ReceiptReport(query.Client, query.Number, Receipts.Find(query.Key)) { Barrier = barrier });
+        }
+
         _queries.Clear();
 
         bool MayCommit(UInt128 key) => queued.Contains(key) || role.Attempts.Of(key) is { IsInDoubt: true };

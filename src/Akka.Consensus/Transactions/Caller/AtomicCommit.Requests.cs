@@ -39,7 +39,7 @@ public sealed partial class AtomicCommit
     }
 
     internal RequestTag NewTag(string id, ulong digest, bool isRepeatable) =>
-        new(RequestTags.KeyOf(id), digest, _state.NextTimestamp(), isRepeatable)
+        _state.NewTag(RequestTags.KeyOf(id), digest, isRepeatable) with
         {
             LongId = id.Length > AttemptIds.MaxPrefix ? new TransactionId(id) : null,
         };
@@ -199,6 +199,7 @@ public sealed partial class AtomicCommit
             var reports = await Task.WhenAll(request.Participants.Select((name, index) => lookup.Skipped.Contains(index)
                 ? Task.FromResult<ReceiptReport?>(null)
                 : LookUpAsync(name, lookup, cancellationToken))).ConfigureAwait(false);
+            _state.Observe(lookup.Key, reports);
             step = execution.OnReceipts(_system.WhenTerminated.IsCompleted ? TimeSpan.MaxValue : Clock.Now, reports);
         }
     }

@@ -11,10 +11,10 @@ internal sealed class SharedCallerState(Func<Task<SerialTaken>> fetch)
     private readonly CallerState _state = new();
     private Task _fetching = Task.CompletedTask;
 
-    public long NextTimestamp()
+    public RequestTag NewTag(UInt128 key, ulong digest, bool isRepeatable)
     {
         lock (_lock)
-            return _state.NextTimestamp(RequestTags.WallClock);
+            return _state.NewTag(RequestTags.WallClock, key, digest, isRepeatable);
     }
 
     /// <exception cref="TimeoutException">No block has arrived in time.</exception>
@@ -38,6 +38,12 @@ internal sealed class SharedCallerState(Func<Task<SerialTaken>> fetch)
     {
         lock (_lock)
             _state.Observe(reply);
+    }
+
+    public void Observe(UInt128 key, IEnumerable<ReceiptReport?> reports)
+    {
+        lock (_lock)
+            _state.Observe(key, reports);
     }
 
     private async Task FetchAsync()

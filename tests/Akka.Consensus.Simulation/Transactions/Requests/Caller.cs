@@ -36,7 +36,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
     {
         _now = now;
         Pending.Add(call);
-        var tag = new RequestTag(call.Request.Key, call.Request.Digest, _state.NextTimestamp(now), call.Request.IsRepeatable);
+        var tag = _state.NewTag(now, call.Request.Key, call.Request.Digest, call.Request.IsRepeatable);
         var execution = cores.NewExecution(tag, Deadline.After(now, call.Timeout), Settings);
         if (call.Kind == CallKind.Commit)
             Commit(call);
@@ -224,8 +224,10 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
             Ask(call, first: null, (_, number) => lookup.ToQuestion(self, number, name), lookup.Timeout, reply =>
             {
                 reports[index] = reply as ReceiptReport;
-                if (--missing == 0)
-                    then(reports);
+                if (--missing > 0)
+                    return;
+                _state.Observe(lookup.Key, reports);
+                then(reports);
             });
         }
     }
