@@ -17,15 +17,21 @@ var length = Positive("--length", "Seconds that each row is measured in a round.
 var rounds = Positive("--rounds", "How often the systems take turns.", 5);
 var hocon = new Option<string>("--hocon") { Description = "Overrides Akka's configuration.", DefaultValueFactory = _ => "" };
 var npgsql = new Option<string>("--npgsql") { Description = "Is appended to the connection string.", DefaultValueFactory = _ => "" };
+var others = new Option<string[]>("--beside")
+{
+    Description = "The programs of other builds of this benchmark, whose Paxos Commit takes turns too.",
+    AllowMultipleArgumentsPerToken = true,
+};
 var root = new RootCommand("Transfers between accounts on three processes and PostgreSQL, beside Orleans. Needs Linux.")
 {
-    systems, rows, warmUp, length, rounds, hocon, npgsql,
+    systems, rows, warmUp, length, rounds, hocon, npgsql, others,
 };
 root.SetAction(async (parsed, stop) =>
 {
     var comparison =
         new Comparison(parsed.GetRequiredValue(rows), parsed.GetValue(warmUp), parsed.GetValue(length), parsed.GetValue(rounds));
-    var deployments = parsed.GetRequiredValue(systems).Select(system => new Deployment(system, stop)).ToList();
+    var deployments = parsed.GetRequiredValue(systems).Select(system => new Deployment(system, stop))
+        .Concat((parsed.GetValue(others) ?? []).Select(program => new Deployment("paxos", stop, Path.GetFullPath(program)))).ToList();
     try
     {
         foreach (var deployment in deployments)

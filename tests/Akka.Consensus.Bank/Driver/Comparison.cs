@@ -6,8 +6,8 @@ namespace Akka.Consensus.Bank.Driver;
 internal sealed class Comparison(string[] rows, int warmUp, int length, int rounds)
 {
     private const string Header = "| system | callers/accounts | commits/s | p50 ms | p99 ms | max ms | aborts in all rounds "
-        + "| CPU ms a commit: members + PostgreSQL | SQL commits a commit | entity rows a commit | voter rows a commit |\n"
-        + "|---|---|---|---|---|---|---|---|---|---|---|";
+        + "| CPU ms a commit: members + PostgreSQL | SQL commits a commit | entity rows a commit | voter rows a commit "
+        + "| kB a commit |\n|---|---|---|---|---|---|---|---|---|---|---|---|";
 
     /// <returns>Whether each row had commits, and the sum of the balances is unchanged.</returns>
     public async Task<bool> RunAsync(IReadOnlyList<Deployment> deployments)
@@ -18,7 +18,7 @@ internal sealed class Comparison(string[] rows, int warmUp, int length, int roun
             Console.Error.WriteLine($"{deployment.System}: warming up");
             sums[deployment] = await deployment.SumAsync(); // this also starts every account
             await deployment.LoadAsync("1/100", warmUp / 6.0);
-            await deployment.LoadAsync("64/1000", warmUp * 5 / 6.0);
+            await deployment.LoadAsync("64/1000/spread", warmUp * 5 / 6.0);
         }
 
         Console.WriteLine(Header);
@@ -49,18 +49,18 @@ internal sealed class Comparison(string[] rows, int warmUp, int length, int roun
         foreach (var own in turns.GroupBy(turn => turn.Deployment))
         {
             var (_, median, before, after) = own.OrderBy(turn => turn.Result.Commits / turn.Result.Seconds).ElementAt(rounds / 2);
-            var result = median with { Aborts = own.Sum(turn => turn.Result.Aborts), Max = own.Max(turn => turn.Result.Max) };
-            Console.WriteLine($"| {own.Key.System} | {row} | {Cells(result, before, after)} |");
+            var all = LoadResult.Merge([.. own.Select(turn => turn.Result)]);
+            Console.WriteLine($"| {own.Key.System} | {row} | {Cells(median, all, before, after)} |");
         }
 
         return turns.TrueForAll(turn => turn.Result.Commits > 0);
     }
 
-    private static string Cells(LoadResult result, Usage before, Usage after)
+    private static string Cells(LoadResult result, LoadResult all, Usage before, Usage after)
     {
-        return $"{result.Commits / result.Seconds:F0} | {result.P50:F1} | {result.P99:F1} | {result.Max:F1} "
-            + $"| {result.Aborts} | {Each(u => u.MemberMs)} + {Each(u => u.DatabaseMs)} "
-            + $"| {Each(u => u.SqlCommits)} | {Each(u => u.EntityRows)} | {Each(u => u.VoterRows)}";
+        return $"{result.Commits / result.Seconds:F0} | {result.Quantile(0.5):F1} | {result.Quantile(0.99):F1} | {all.Quantile(1):F1} "
+            + $"| {all.Aborts} | {Each(u => u.MemberMs)} + {Each(u => u.DatabaseMs)} "
+            + $"| {Each(u => u.SqlCommits)} | {Each(u => u.EntityRows)} | {Each(u => u.VoterRows)} | {Each(u => u.Bytes / 1e3)}";
 
         string Each(Func<Usage, double> total) => $"{(total(after) - total(before)) / result.Commits:F2}";
     }

@@ -7,16 +7,19 @@ using Akka.Consensus.TestKit.Nodes;
 namespace Akka.Consensus.Bank.Driver;
 
 /// <summary>What a deployment has used since its start.</summary>
-internal sealed record Usage(double MemberMs, double DatabaseMs, long SqlCommits, long EntityRows, long VoterRows);
+internal sealed record Usage(double MemberMs, double DatabaseMs, long SqlCommits, long EntityRows, long VoterRows, long Bytes);
 
-/// <summary>The members of one system and their database, in a temporary folder. The callers run in the first member.</summary>
-internal sealed class Deployment(string system, CancellationToken stop) : IDisposable
+/// <summary>The members of one system and their database, in a temporary folder.</summary>
+/// <param name="system">What is measured.</param>
+/// <param name="stop">Cancels each wait.</param>
+/// <param name="program">Another build of this benchmark, which the members run; null for this one.</param>
+internal sealed class Deployment(string system, CancellationToken stop, string? program = null) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-bank-").FullName;
     private readonly List<Process> _members = [];
     private Database? _database;
 
-    public string System => system;
+    public string System => program is null ? system : $"{system} of {program}";
 
     public async Task StartAsync(string hocon, string npgsql)
     {
@@ -27,7 +30,7 @@ internal sealed class Deployment(string system, CancellationToken stop) : IDispo
         for (var index = 0; index < MemberSetup.Count; index++)
         {
             var setup = JsonSerializer.Serialize(new MemberSetup(system, index, port, connection, hocon, groupKey));
-            _members.Add(Process.Start(new ProcessStartInfo(Path.ChangeExtension(typeof(Member).Assembly.Location, null))
+            _members.Add(Process.Start(new ProcessStartInfo(program ?? Path.ChangeExtension(typeof(Member).Assembly.Location, null))
             {
                 ArgumentList = { Member.Command, setup },
                 WorkingDirectory = _folder,
@@ -43,7 +46,8 @@ internal sealed class Deployment(string system, CancellationToken stop) : IDispo
         await Task.WhenAll(_members.Select(member => AskAsync<bool>(member, "join")));
     }
 
-    public Task<LoadResult> LoadAsync(string row, double seconds) => AskAsync<LoadResult>(_members[0], $"load {row} {seconds}", seconds);
+    public async Task<LoadResult> LoadAsync(string row, double seconds) => LoadResult.Merge(await Task.WhenAll(
+        _members.Take(Load.Rows[row].Members).Select(member => AskAsync<LoadResult>(member, $"load {row} {seconds}", seconds))));
 
     public Task<int> CapacityAsync(string row, int seconds) => AskAsync<int>(_members[0], $"capacity {row} {seconds}", seconds);
 
@@ -57,7 +61,8 @@ internal sealed class Deployment(string system, CancellationToken stop) : IDispo
         _database!.ProcessIds().Sum(ProcessorTime.Milliseconds),
         _database.Query("SELECT txid_current()").Single(),
         _database.Query(await AskAsync<string>(_members[0], "rows-query")).Single(),
-        (await Task.WhenAll(_members.Select(member => AskAsync<long>(member, "voter-rows")))).Sum());
+        await TotalAsync("voter-rows"),
+        await TotalAsync("allocated"));
 
     public void Dispose()
     {
@@ -71,6 +76,9 @@ internal sealed class Deployment(string system, CancellationToken stop) : IDispo
         _database?.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
+
+    private async Task<long> TotalAsync(string command) =>
+        (await Task.WhenAll(_members.Select(member => AskAsync<long>(member, command)))).Sum();
 
     private async Task<T> AskAsync<T>(Process member, string command, double seconds = 0)
     {

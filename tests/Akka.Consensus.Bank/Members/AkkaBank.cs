@@ -60,7 +60,7 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
     public Task<int> CountMembersAsync() =>
         Task.FromResult(Cluster.Cluster.Get(_system).State.Members.Count(member => member.Status == MemberStatus.Up));
 
-    public async Task<bool> TransferAsync(int from, int to) => await ExecuteAsync(from, to, id: null, CommitTimeout) switch
+    public async Task<bool> TransferAsync(int from, int to) => await ExecuteAsync(from, to, $"{Guid.NewGuid():n}", CommitTimeout) switch
     {
         Committed => true,
         Aborted => false,
@@ -71,7 +71,7 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
     {
         var transfer = AtomicCommit.Get(_system).Begin(new() { Protocol = protocol, Id = id });
         transfer.EnlistEntity(_accounts, $"{from}", new Deposit(-1));
-        transfer.EnlistEntity(_accounts, $"{to}", new Deposit(1));
+        transfer.EnlistEntity(_accounts, $"{to}", to == Load.RevenueAccount ? new Fee((uint)Random.Shared.Next()) : new Deposit(1));
         return transfer.ExecuteAsync(timeout);
     }
 
@@ -81,7 +81,7 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
         .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
         .AddHocon(Hocon, HoconAddMode.Prepend)
         .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-        .WithCustomSerializer("deposit", [typeof(Deposit)], system => new DepositSerializer(system))
+        .WithCustomSerializer("deposit", [typeof(Deposit), typeof(Fee)], system => new DepositSerializer(system))
         .WithRemoting(Loopback, setup.FirstPort + setup.Index)
         .WithClustering()
         .WithConsensus(new ConsensusOptions

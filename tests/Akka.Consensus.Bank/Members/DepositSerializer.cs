@@ -7,9 +7,11 @@ internal sealed class DepositSerializer(ExtendedActorSystem system) : Serializer
 {
     public override int Identifier => 7001;
 
-    public override string Manifest(object o) => "d";
+    public override string Manifest(object o) => o is Fee ? "f" : "d";
 
-    public override byte[] ToBinary(object obj) => BitConverter.GetBytes(((Deposit)obj).Amount);
+    public override byte[] ToBinary(object obj) =>
+        obj is Fee fee ? BitConverter.GetBytes(fee.Order) : BitConverter.GetBytes(((Deposit)obj).Amount);
 
-    public override object FromBinary(byte[] bytes, string manifest) => new Deposit(BitConverter.ToInt64(bytes));
+    public override object FromBinary(byte[] bytes, string manifest) =>
+        manifest == "f" ? new Fee(BitConverter.ToUInt32(bytes)) : new Deposit(BitConverter.ToInt64(bytes));
 }

@@ -4,13 +4,27 @@ using System.Diagnostics;
 namespace Akka.Consensus.Bank.Members;
 
 /// <summary>The latencies are those of the commits, in milliseconds.</summary>
-internal sealed record LoadResult(int Commits, int Aborts, double Seconds, double P50, double P99, double Max);
+internal sealed record LoadResult(double[] Latencies, int Aborts, double Seconds)
+{
+    public int Commits => Latencies.Length;
+
+    public static LoadResult Merge(IReadOnlyList<LoadResult> parts) =>
+        new([.. parts.SelectMany(part => part.Latencies)], parts.Sum(part => part.Aborts), parts.Max(part => part.Seconds));
+
+    public double Quantile(double share) => Latencies.Order().ElementAtOrDefault((int)Math.Ceiling(share * Commits) - 1);
+}
 
 /// <summary>Callers that each make one random transfer after the other. An aborted transfer is not repeated.</summary>
-internal sealed class Load(int callers, int accounts, bool isHot = false)
+/// <param name="callers">The number of callers in all members together.</param>
+/// <param name="accounts">The number of ordinary accounts.</param>
+/// <param name="partner">The account that takes part in every transfer; null for none.</param>
+internal sealed class Load(int callers, int accounts, int? partner = null)
 {
-    /// <summary>The last account.</summary>
+    /// <summary>It follows the ordinary accounts.</summary>
     public const int HotAccount = 1000;
+
+    /// <summary>The last account. It only receives money, so its operations commute.</summary>
+    public const int RevenueAccount = 1001;
 
     /// <summary>So high that no transfer lacks money.</summary>
     public const long InitialBalance = 1_000_000;
@@ -20,13 +34,19 @@ internal sealed class Load(int callers, int accounts, bool isHot = false)
         ["1/100"] = new(1, 100),
         ["64/100"] = new(64, 100),
         ["64/1000"] = new(64, 1000),
-        ["64/hot"] = new(64, 1000, isHot: true),
+        ["64/hot"] = new(64, 1000, HotAccount),
+        ["64/commuting"] = new(64, 1000, RevenueAccount),
+        ["64/1000/spread"] = new(64, 1000) { Members = MemberSetup.Count },
     };
 
-    public async Task<LoadResult> RunAsync(IBank bank, TimeSpan length)
+    /// <summary>The callers run in this many members.</summary>
+    public int Members { get; private init; } = 1;
+
+    public async Task<LoadResult> RunAsync(IBank bank, TimeSpan length, int member = 0)
     {
+        var own = (callers + member) / Members;
         var (latencies, aborts, clock) = (new ConcurrentQueue<double>(), 0, Stopwatch.StartNew());
-        await Parallel.ForAsync(0, callers, new ParallelOptions { MaxDegreeOfParallelism = callers }, async (_, _) =>
+        await Parallel.ForAsync(0, own, new ParallelOptions { MaxDegreeOfParallelism = own }, async (_, _) =>
         {
             for (var start = clock.Elapsed; start < length; start = clock.Elapsed)
             {
@@ -37,20 +57,16 @@ internal sealed class Load(int callers, int accounts, bool isHot = false)
                     Interlocked.Increment(ref aborts);
             }
         });
-        clock.Stop();
-        var sorted = latencies.Order().ToArray();
-        return new LoadResult(sorted.Length, aborts, clock.Elapsed.TotalSeconds, Quantile(0.5), Quantile(0.99), Quantile(1));
-
-        double Quantile(double share) => sorted.ElementAtOrDefault((int)Math.Ceiling(share * sorted.Length) - 1);
+        return new LoadResult([.. latencies], aborts, clock.Elapsed.TotalSeconds);
     }
 
     public (int From, int To) NextPair()
     {
         while (true)
         {
-            var (one, other) = (Random.Shared.Next(accounts), isHot ? HotAccount : Random.Shared.Next(accounts));
+            var (one, other) = (Random.Shared.Next(accounts), partner ?? Random.Shared.Next(accounts));
             if (one != other)
-                return Random.Shared.Next(2) == 0 ? (one, other) : (other, one);
+                return other == RevenueAccount || Random.Shared.Next(2) == 0 ? (one, other) : (other, one);
         }
     }
 }

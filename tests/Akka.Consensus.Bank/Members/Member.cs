@@ -40,10 +40,10 @@ internal static class Member
 
         // Reading the console blocks, and must not take a thread from the pool.
         while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning) is { } line)
-            await answers.WriteLineAsync(JsonSerializer.Serialize(await AnswerAsync(bank, line)));
+            await answers.WriteLineAsync(JsonSerializer.Serialize(await AnswerAsync(bank, setup.Index, line)));
     }
 
-    private static async Task<object> AnswerAsync(IBank bank, string command)
+    private static async Task<object> AnswerAsync(IBank bank, int index, string command)
     {
         switch (command.Split(' '))
         {
@@ -55,7 +55,7 @@ internal static class Member
                     await Task.Delay(100);
                 return true;
             case ["load", var row, var seconds]:
-                return await Load.Rows[row].RunAsync(bank, TimeSpan.FromSeconds(Number(seconds)));
+                return await Load.Rows[row].RunAsync(bank, TimeSpan.FromSeconds(Number(seconds)), index);
             case ["capacity", var row, var seconds]:
                 return await OpenLoad.Rows[row].MeasureCapacityAsync((AkkaBank)bank, TimeSpan.FromSeconds(Number(seconds)));
             case ["arrivals", var row, var rate, var settle, var length]:
@@ -63,13 +63,15 @@ internal static class Member
                     TimeSpan.FromSeconds(Number(length)));
             case ["sum"]:
                 var sum = 0L;
-                foreach (var accounts in Enumerable.Range(0, Load.HotAccount + 1).Chunk(64))
+                foreach (var accounts in Enumerable.Range(0, Load.RevenueAccount + 1).Chunk(64))
                     sum += (await Task.WhenAll(accounts.Select(bank.BalanceAsync))).Sum();
                 return sum;
             case ["rows-query"]:
                 return bank.RowsQuery;
             case ["voter-rows"]:
                 return Interlocked.Read(ref _voterRows);
+            case ["allocated"]:
+                return GC.GetTotalAllocatedBytes();
             default:
                 throw new ArgumentException($"There is no command '{command}'.", nameof(command));
         }
