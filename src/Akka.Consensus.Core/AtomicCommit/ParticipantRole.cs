@@ -83,6 +83,9 @@ internal class ParticipantRole : IRole
         ? _settings.DecisionWait
         : _settings.BusyTickInterval;
 
+    /// <summary>Whether it only waits for forgets. Then it needs a tick only after <see cref="CommitSettings.ForgetWait"/>.</summary>
+    public bool IsSettled => Branches.All(b => b is { State: BranchState.Done, IsPatient: true });
+
     /// <summary>Whether the participant has no record of a transaction, and cannot have dropped one for its age.</summary>
     public bool IsNew(Transaction transaction) => _table.BranchOf(transaction) is null && !MayHaveForgotten(transaction)
         && _table.OutcomeOf(transaction) is null && !_table.HasLeft(transaction);

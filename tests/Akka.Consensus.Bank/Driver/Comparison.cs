@@ -40,8 +40,9 @@ internal sealed class Comparison(string[] rows, int warmUp, int length, int roun
         List<(Deployment Deployment, LoadResult Result, Usage Before, Usage After)> turns = [];
         foreach (var deployment in Enumerable.Repeat(deployments, rounds).SelectMany(all => all))
         {
-            // Meanwhile the previous system completes its deferred work.
-            await deployment.LoadAsync(row, 1.5);
+            // The previous system completes its deferred work, which begins a second after its last commit.
+            await Task.Delay(TimeSpan.FromSeconds(1.5));
+            await deployment.LoadAsync(row, 1);
             var before = await deployment.UsageAsync();
             turns.Add((deployment, await deployment.LoadAsync(row, length), before, await deployment.UsageAsync()));
         }

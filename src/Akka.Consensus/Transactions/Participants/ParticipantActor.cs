@@ -354,10 +354,14 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _traces.Update();
         if (_snapshots.Plan.TryBegin(Role.Receipts.Count, Role.OutcomeCount))
             _snapshots.Take(() => _owners.Sign(CreateCheckpoint()), WhenDurable);
-        if (Role.Branches.Count == 0)
-            Wiring.Active.Forget(Wiring.Name);
-        else
+        if (!Role.IsSettled)
+        {
             _timers.TickWithin(Role.TickInterval);
+            return;
+        }
+
+        Wiring.Active.Forget(Wiring.Name);
+        _timers.SlowDown(Role.Branches.Count > 0 ? Wiring.Settings.Commit.ForgetWait : null);
     }
 
     /// <summary>
