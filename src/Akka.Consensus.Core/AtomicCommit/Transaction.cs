@@ -73,6 +73,9 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
     /// <summary>The maximum length of a participant's reason, in characters. A longer reason is truncated.</summary>
     public const int MaxReasonLength = 256;
 
+    // Each role asks for the name several times in each message. A copy with another id or nonce finds it outdated.
+    private InstanceName? _name;
+
     /// <summary>An upper bound on the serialized size, in bytes.</summary>
     public int Size => Acceptors.Aggregate(WireSize.Of(3, Id.Value, Coordinator.Value), (size, a) => size + WireSize.Of(a.Value))
         + Participants.Aggregate(0, (size, p) => size + WireSize.Of(p));
@@ -90,6 +93,11 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
 
     /// <summary>The nodes of which a majority is needed for the decision.</summary>
     public ImmutableArray<NodeId> Deciders => Acceptors.IsEmpty ? [Coordinator] : Acceptors;
+
+    /// <summary>The id and the nonce as one text.</summary>
+    public string GetUniqueName() => _name is { } known && known.Nonce == Nonce && known.Id == Id
+        ? known.Text
+        : (_name = new InstanceName(Id, Nonce, $"{Id.Value}#{Nonce}")).Text;
 
     /// <summary>Whether the decision would need nodes that were removed. The asking node runs, even if it was removed.</summary>
     public bool IsOrphaned(Membership membership, NodeId self) => NeedsAny(node => node != self && membership.HasRemoved(node));
@@ -116,6 +124,8 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
 
         return true;
     }
+
+    private sealed record InstanceName(TransactionId Id, long Nonce, string Text);
 }
 
 /// <summary>What a participant is asked to do, as serialized by the application.</summary>

@@ -28,6 +28,7 @@ internal static class AkkaSharding
     private static readonly MethodInfo? GetTypeNames = ExtensionType?.GetProperty("ShardTypeNames")?.GetMethod;
     private static readonly MethodInfo? GetShardId = ExtractorType?.GetMethod("ShardId", [typeof(string), typeof(object)]);
     private static readonly MethodInfo? GetMessage = ExtractorType?.GetMethod("EntityMessage", [typeof(object)]);
+    private static readonly ConstructorInfo? NewEnvelope = EnvelopeType?.GetConstructor([typeof(string), typeof(object)]);
     private static readonly FieldInfo?[] Fields = Array.ConvertAll(
         ["Role", "LeaseSettings", "StateStoreMode", "JournalPluginId", "RememberEntities"], name => SettingsType?.GetField(name));
 
@@ -36,7 +37,7 @@ internal static class AkkaSharding
 
     /// <summary>False if the application has a version of the package whose regions are not recognized.</summary>
     public static bool IsKnown { get; } = Assembly is null || (Takes(RegionType, SettingsType, ExtractorType)
-        && Array.TrueForAll<object?>([EnvelopeType, GetRegion, GetTypeNames, GetShardId, GetMessage, .. Fields], part => part is not null));
+        && Array.TrueForAll<object?>([NewEnvelope, GetRegion, GetTypeNames, GetShardId, GetMessage, .. Fields], part => part is not null));
 
     public static Type? TypeOf(string name) => Type.GetType($"{Package}.{name}, {Package}");
 
@@ -85,7 +86,7 @@ internal static class AkkaSharding
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
 
     /// <summary>Puts a message into a ShardingEnvelope.</summary>
-    public static object Wrap(string entityId, object message) => Activator.CreateInstance(EnvelopeType!, entityId, message)!;
+    public static object Wrap(string entityId, object message) => NewEnvelope!.Invoke([entityId, message]);
 
     /// <summary>Whether a region's extractor passes this message on in a ShardingEnvelope. A failure would restart the shard.</summary>
     public static bool CanRoute(IActorRef region, string entityId, object message) =>

@@ -21,6 +21,10 @@ namespace Akka.Consensus.Journal;
 /// <param name="serializer">Serializes the events.</param>
 internal sealed class RowChain(string journal, string persistenceId, SerializerWithStringManifest serializer)
 {
+    // Creating one costs more than hashing a small row. Rows are sealed on several threads.
+    [ThreadStatic]
+    private static IncrementalHash? _hash;
+
     private readonly byte[] _owner = Encoding.UTF8.GetBytes(persistenceId);
     private readonly JournalReplay _replay = new();
     private Lazy<RowStamp> _last = new(default(RowStamp));
@@ -136,7 +140,7 @@ internal sealed class RowChain(string journal, string persistenceId, SerializerW
     // Each variable-length field is preceded by its length, so different rows never produce the same input.
     private Checksum ChecksumOf(Proto.Row row)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var hash = _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Span<byte> number = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(number, row.Number);
         hash.AppendData(number);

@@ -184,8 +184,13 @@ internal static class TransactionMapping
             Coordinator = transaction.Coordinator.Value,
             Serial = transaction.Serial,
         };
-        proto.Participants.AddRange(transaction.Participants);
-        proto.Acceptors.AddRange(transaction.Acceptors.Select(a => a.Value));
+
+        // Nearly every message and row has one. An empty list would grow to eight items.
+        (proto.Participants.Capacity, proto.Acceptors.Capacity) = (transaction.Participants.Length, transaction.Acceptors.Length);
+        foreach (var participant in transaction.Participants)
+            proto.Participants.Add(participant);
+        foreach (var acceptor in transaction.Acceptors)
+            proto.Acceptors.Add(acceptor.Value);
         return proto;
     }
 

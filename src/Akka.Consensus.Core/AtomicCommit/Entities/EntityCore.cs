@@ -46,7 +46,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         var isWrite = vote == Vote.Yes;
         if (isWrite && !TryAcquire(now, id, keys, isWrite: true, effects))
             return;
-        var stored = code.ReaderOf(branch.Operation);
+        var stored = code.ReaderOf(branch.Operation, operation);
         var result = trial.Run(branch, stored, isWrite); // if it fails, it would also fail in each replay after a commit
         if (isWrite && FindInterference(trial, stored) is { } failure)
         {

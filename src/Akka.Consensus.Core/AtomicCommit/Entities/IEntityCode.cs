@@ -7,7 +7,9 @@ internal interface IEntityCode<TState>
     bool MayInterfere { get; }
 
     /// <summary>The application may change an operation, so each call of the result returns an unused one.</summary>
-    Func<object> ReaderOf(Operation operation);
+    /// <param name="operation">The serialized operation.</param>
+    /// <param name="read">An object that was read from it before, which is reused if it is immutable; null for none.</param>
+    Func<object> ReaderOf(Operation operation, object? read = null);
 
     /// <summary>Serializes a change outside any transaction.</summary>
     Operation Write(object operation);

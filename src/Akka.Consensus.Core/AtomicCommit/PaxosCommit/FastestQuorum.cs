@@ -9,15 +9,26 @@ internal sealed class FastestQuorum(CommitSettings settings)
 {
     private NodeId[] _nodes = [];
     private TimeSpan _until = TimeSpan.MinValue;
+    private bool _isProbing;
 
     /// <summary>These acceptors were the first to respond to a message that went to all.</summary>
-    public void Record(TimeSpan now, IEnumerable<NodeId> nodes) => (_nodes, _until) = ([.. nodes], now + settings.RetryInterval);
+    public void Record(TimeSpan now, IEnumerable<NodeId> nodes) =>
+        (_nodes, _until, _isProbing) = ([.. nodes], now + settings.RetryInterval, false);
 
     /// <summary>The acceptors that a new attempt leaves out; none if no majority of them has responded lately.</summary>
-    public AcceptorSet Reserves(TimeSpan now, Transaction transaction) =>
-        now < _until && 2 * transaction.Acceptors.Count(_nodes.Contains) > transaction.Acceptors.Length
+    public AcceptorSet Reserves(TimeSpan now, Transaction transaction)
+    {
+        // One attempt asks all acceptors again. Those that begin before its answers need not.
+        if (now >= _until && !_isProbing)
+        {
+            (_until, _isProbing) = (_until + settings.RetryInterval, true);
+            return default;
+        }
+
+        return now < _until && 2 * transaction.Acceptors.Count(_nodes.Contains) > transaction.Acceptors.Length
             ? new(transaction.Acceptors.Index().Aggregate(0UL, (bits, a) => _nodes.Contains(a.Item) ? bits : bits | (1UL << a.Index)))
             : default;
+    }
 }
 
 /// <summary>Some of a transaction's acceptors, with a bit for each position.</summary>

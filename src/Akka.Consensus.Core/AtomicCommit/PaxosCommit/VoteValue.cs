@@ -6,23 +6,25 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// <summary>Encodes a vote as the value of a Paxos instance: "prepared", or "aborted" with the reason.</summary>
 internal static class VoteValue
 {
-    private const string Prepared = "prepared";
     private const string Aborted = "aborted:";
 
+    /// <summary>The value of a participant that is prepared.</summary>
+    public static Value Yes { get; } = Value.Of("prepared");
+
     /// <summary>The value of a vote.</summary>
-    public static Value Of(Vote vote, string? reason) => vote == Vote.No ? ToAbort(reason ?? "") : Value.Of(Prepared);
+    public static Value Of(Vote vote, string? reason) => vote == Vote.No ? ToAbort(reason ?? "") : Yes;
 
     /// <summary>The value that aborts. Truncates a long reason, because one message contains a value for each participant.</summary>
     public static Value ToAbort(string reason) => Value.Of(Aborted + PlainText.Shorten(reason, Transaction.MaxReasonLength));
 
     /// <summary>Whether the value says that the participant is prepared.</summary>
-    public static bool IsPrepared(Value value) => value.ToString() == Prepared;
+    public static bool IsPrepared(Value value) => value.Equals(Yes);
 
     /// <summary>The reason for an abort.</summary>
     public static string ReasonOf(Value value) => value.ToString()[Aborted.Length..];
 
     /// <summary>The common name of a transaction's instances. Transactions with the same id have different names.</summary>
-    public static string NameOf(Transaction transaction) => $"{transaction.Id}#{transaction.Nonce}";
+    public static string NameOf(Transaction transaction) => transaction.GetUniqueName();
 
     /// <summary>The name of the instances in an acceptor's answer; null for other messages.</summary>
     public static string? NameIn(IMessage answer) => answer switch
@@ -39,4 +41,11 @@ internal static class VoteValue
 
     /// <summary>The instance of a participant.</summary>
     public static InstanceId InstanceOf(Transaction transaction, string participant) => new(NameOf(transaction), participant);
+
+    /// <summary>The instances of all participants.</summary>
+    public static InstanceId[] InstancesOf(Transaction transaction)
+    {
+        var name = NameOf(transaction);
+        return [.. transaction.Participants.Select(participant => new InstanceId(name, participant))];
+    }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
@@ -11,7 +12,8 @@ namespace Akka.Consensus.Transactions;
 internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit commit, TransactionId id, TransactionOptions options)
     : IAtomicTransaction
 {
-    private const int MostAcceptors = 9;
+    private static readonly NodeId LongestNode = new(new string('x', NodeId.MaxLength));
+    private static readonly ImmutableArray<NodeId> MostAcceptors = [.. Enumerable.Repeat(LongestNode, 9)];
 
     private readonly List<(string Participant, Operation Operation)> _parts = [];
     private string? _loss;
@@ -144,8 +146,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
 
     /// <summary>The transaction with one more participant, and with the largest possible acceptors, to compute its maximum size.</summary>
     private Transaction LargestWith(string next) =>
-        new(id, 0, options.Protocol, new NodeId(new string('x', NodeId.MaxLength)), [.. _parts.Select(p => p.Participant), next],
-        [.. Enumerable.Repeat(new NodeId(new string('x', NodeId.MaxLength)), MostAcceptors)], Serial: 0);
+        new(id, 0, options.Protocol, LongestNode, [.. _parts.Select(p => p.Participant), next], MostAcceptors, Serial: 0);
 
     private void RequireOpen()
     {

@@ -47,9 +47,9 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public bool MayInterfere => actor.MayOperationsInterfere;
 
-    public Func<object> ReaderOf(Operation operation)
+    public Func<object> ReaderOf(Operation operation, object? read = null)
     {
-        object? last = null;
+        var last = read;
         if (actor.IsRecovering && operation.Members is not null)
             UnknownMember ??= wiring.OperationChecks.FindUnknownMember(operation, last = wiring.Read(operation));
         return () => last is not null && ObjectCopy.IsImmutable(last) ? last : last = wiring.Read(operation);

@@ -18,7 +18,7 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
 
     public bool MayInterfere => interference > 0;
 
-    public Func<object> ReaderOf(Operation operation) => () => Access.Of(operation);
+    public Func<object> ReaderOf(Operation operation, object? read = null) => () => Access.Of(operation);
 
     public IReadOnlyList<string> KeysOf(object operation) => ((Access)operation).Keys;
 
