@@ -58,9 +58,6 @@ internal sealed record CommitSettings
     /// <summary>How long an attempt waits for a younger one before it wounds it. Most holders have ended by then.</summary>
     public TimeSpan WoundDelay { get; init; } = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>How long a busy coordinator waits for a batch to fill.</summary>
-    public TimeSpan MaxBatchDelay { get; init; } = TimeSpan.FromMilliseconds(10);
-
     /// <summary>For how long a participant keeps the receipt of a repeatable request, at least.</summary>
     public TimeSpan IdRetention { get; init; } = TimeSpan.FromMinutes(10);
 

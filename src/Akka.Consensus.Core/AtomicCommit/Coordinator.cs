@@ -74,9 +74,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>The participants that remember a commit until all have acknowledged it.</summary>
     protected virtual IEnumerable<string> Committers => transaction.Participants;
 
-    /// <inheritdoc cref="Prepare.IsBatched"/>
-    protected virtual bool IsBatched => false;
-
     /// <summary>The participant whose vote aborts the transaction.</summary>
     protected string? Objector { private get; set; }
 
@@ -122,7 +119,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     public void CheckSilence(TimeSpan now)
     {
         if (Request is not null && IsCollecting(now) && now - BegunAt >= MaxSilence
-            && Missing.Any(missing => !HasVoted(missing) && now - _silentSince.GetValueOrDefault(missing, BegunAt) >= MaxSilence))
+            && Missing.Any(participant => now - _silentSince.GetValueOrDefault(participant, BegunAt) >= MaxSilence))
             Deadline = now;
     }
 
@@ -245,13 +242,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         Send(now, effects);
     }
 
-    /// <summary>No participant keeps the transaction waiting any longer, so the next repeat is due after the shortest interval.</summary>
-    protected void RestartRepeats(TimeSpan now)
-    {
-        _sentAt = now;
-        _silentSince.Clear();
-    }
-
     /// <summary>Records the decision. Truncates a long reason, because thousands of outcomes are remembered.</summary>
     protected void SetDecision(Decision decision, string? reason = null)
     {
@@ -326,7 +316,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[index], Request)
         {
             Reserves = _reserves,
-            IsBatched = IsBatched,
             Forgotten = Forgets?.Take(participant) ?? [],
             TraceParent = TraceParent,
         });

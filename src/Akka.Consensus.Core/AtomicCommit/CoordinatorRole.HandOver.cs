@@ -21,7 +21,7 @@ internal partial class CoordinatorRole
         if (!_isLeaving)
             HandOverAll(now);
         _isLeaving = true;
-        return HandOver.IsComplete(now, _membership) && _forgets.IsEmpty && _batches.IsEmpty;
+        return HandOver.IsComplete(now, _membership) && _forgets.IsEmpty;
     }
 
     private void HandOverAll(TimeSpan now)

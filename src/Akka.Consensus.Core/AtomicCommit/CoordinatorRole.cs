@@ -29,7 +29,6 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     private readonly OutcomeWaiters _waiters = new(settings);
     private readonly ManualResolution _manual = new(self, settings, state);
     private readonly PaxosCommit.FastestQuorum _fastest = new(settings);
-    private readonly PaxosCommit.VoteBatches _batches = new(settings);
     private readonly DeferredForgets _forgets = new(settings);
     private Membership _membership = Membership.Founded(voters);
     private bool _isAdmitted;
@@ -62,8 +61,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     }
 
     /// <inheritdoc/>
-    public Pace Pace =>
-        _isAdmitted && _active.Count == 0 && _waiters.Count == 0 && _forgets.IsEmpty && _batches.IsIdle ? Pace.Idle : Pace.Busy;
+    public Pace Pace => _isAdmitted && _active.Count == 0 && _waiters.Count == 0 && _forgets.IsEmpty ? Pace.Idle : Pace.Busy;
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
@@ -89,8 +87,6 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         }
 
         ParticipantBackoff.Tick(now, effects);
-        _batches.Load = _active.Values.Count(coordinator => now - coordinator.BegunAt < settings.RetryInterval);
-        _batches.Tick(now, effects);
     }
 
     /// <inheritdoc/>
@@ -102,10 +98,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             Take(now, from, message, effects);
         if (from.Role == Role.Participant)
             ParticipantBackoff.Responded(from.Name, effects);
-        if (message is not PaxosCommit.Collected collected)
-            return;
-        _batches.Observe(now, from.Node, collected);
-        foreach (var vote in collected.Votes)
+        foreach (var vote in (message as PaxosCommit.Collected)?.Votes ?? [])
             ParticipantBackoff.Responded(vote.Instance.Part, effects);
     }
 
@@ -193,12 +186,6 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             case NeedDecision { Transaction: { IsSound: true } invented }:
                 effects.Send(from, new NeverBegun(invented));
                 break;
-            case PaxosCommit.BatchStored stored when from.Role == Role.CommitAcceptor:
-                OnBatchStored(now, from.Node, stored, effects);
-                break;
-            case PaxosCommit.BatchDue:
-                _batches.OnDue(now, effects);
-                break;
             case FaultsFound faults:
                 OnFaults(now, faults.Participants, effects);
                 break;
@@ -223,26 +210,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     {
         if (message is Waiting waiting)
             return _active.GetValueOrDefault(waiting.Id);
-        return PaxosCommit.VoteValue.NameIn(message) is { } name ? LeaderOf(name) : null;
-    }
-
-    /// <summary>The coordinator of the Paxos instances with this name. Another transaction may have had the same id.</summary>
-    private PaxosCommit.Coordinator? LeaderOf(string name) =>
-        _active.GetValueOrDefault(PaxosCommit.VoteValue.IdIn(name)) is PaxosCommit.Coordinator found && found.Name == name ? found : null;
-
-    private void OnBatchStored(TimeSpan now, NodeId acceptor, PaxosCommit.BatchStored stored, Effects effects)
-    {
-        foreach (var name in stored.Accepted)
-        {
-            if (LeaderOf(name) is not { } leader)
-                continue;
-            leader.OnAccepted(now, acceptor, effects);
-            CompleteIfDecided(now, leader, effects);
-        }
-
-        foreach (var name in stored.Registered)
-            LeaderOf(name)?.OnRegistered(now, acceptor, effects);
-        _batches.OnStored(now, acceptor, effects);
+        return PaxosCommit.VoteValue.NameIn(message) is { } name && _active.TryGetValue(PaxosCommit.VoteValue.IdIn(name), out var active)
+            && PaxosCommit.VoteValue.NameOf(active.Transaction) == name ? active : null;
     }
 
     /// <summary>
@@ -287,7 +256,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         {
             (coordinator.Request, coordinator.MaxSilence, coordinator.Forgets) = (run.Request, run.MaxSilence, _forgets);
             coordinator.TraceParent = run.TraceParent;
-            (coordinator as PaxosCommit.Coordinator)?.Prefer(now, _fastest, _batches);
+            (coordinator as PaxosCommit.Coordinator)?.Prefer(now, _fastest);
         }
 
         Await(now, run, coordinator, effects);

@@ -126,9 +126,6 @@ internal sealed record Prepare(Transaction Transaction, Operation Operation, Req
     /// <summary>The acceptors that need only a repeated vote of an attempt.</summary>
     public PaxosCommit.AcceptorSet Reserves { get; init; }
 
-    /// <summary>Whether the first yes goes to the coordinator, which takes it to the acceptors in a batch.</summary>
-    public bool IsBatched { get; init; }
-
     /// <summary>Stands for a <see cref="Forget"/> of each of these earlier attempts.</summary>
     public IReadOnlyList<TransactionId> Forgotten { get; init; } = [];
 

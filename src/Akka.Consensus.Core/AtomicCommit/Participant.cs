@@ -51,9 +51,6 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <inheritdoc cref="Prepare.Reserves"/>
     public PaxosCommit.AcceptorSet Reserves { get; set; }
 
-    /// <inheritdoc cref="Prepare.IsBatched"/>
-    public bool IsBatched { get; set; }
-
     /// <summary>What the vote tells the client.</summary>
     public VoteDetail? Detail { get; set; }
 

@@ -391,7 +391,6 @@ internal class ParticipantRole : IRole
     {
         var branch = Add(prepare.Transaction, prepare.Operation);
         (branch.Since, branch.HeardAt, branch.Request, branch.Reserves) = (now, now, prepare.Request, prepare.Reserves);
-        branch.IsBatched = prepare.IsBatched;
         _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
         if (Branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
             VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);
@@ -538,7 +537,7 @@ internal class ParticipantRole : IRole
         if (branch.Request is { } request)
         {
             Invariant.Require(Receipts.Find(request.Key) is null, "a request has one outcome");
-            branch.Detail = DetailOf(branch, AbortCause.None, result) with { IsContended = Queue.Claims.Count > 1 };
+            branch.Detail = DetailOf(branch, AbortCause.None, result);
             _scheduler.Unblock();
         }
 

@@ -40,10 +40,4 @@ internal sealed record VoteDetail(int Participant, AbortCause Cause, Operation? 
 
     /// <summary>The token that the next attempt needs to pass a <see cref="Requests.RequestBarrier"/>; 0 for none.</summary>
     public long Barrier { get; init; }
-
-    /// <summary>Whether other attempts were waiting at the participant when it voted.</summary>
-    public bool IsContended { get; init; }
-
-    /// <summary>Whether the participant, and the acceptor that passes its vote on, are of a release with batches of votes.</summary>
-    public bool KnowsBatches { get; init; }
 }

@@ -39,8 +39,6 @@ internal static class RequestMapping
         Result = ToProto(detail.Result),
         Timestamp = detail.Timestamp,
         Barrier = detail.Barrier,
-        KnowsBatches = detail.KnowsBatches,
-        IsContended = detail.IsContended,
     };
 
     [return: NotNullIfNotNull(nameof(detail))]
@@ -49,8 +47,6 @@ internal static class RequestMapping
             detail.Timestamp)
         {
             Barrier = detail.Barrier,
-            KnowsBatches = detail.KnowsBatches,
-            IsContended = detail.IsContended,
         };
 
     public static VoteDetail[] FromProto(IEnumerable<Proto.VoteDetail> details) => [.. details.Select(detail => FromProto(detail))];

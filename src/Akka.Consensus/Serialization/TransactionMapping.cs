@@ -33,7 +33,6 @@ internal static class TransactionMapping
                     Prepare = ToProto(part.Transaction, part.Operation),
                     Request = RequestMapping.ToProto(request),
                     Reserves = part.Reserves.Bits,
-                    IsBatched = part.IsBatched,
                     Forgotten = { part.Forgotten.Select(id => id.Value) },
                     TraceParent = part.TraceParent ?? "",
                 },
@@ -71,11 +70,6 @@ internal static class TransactionMapping
             ProposeVote vote => new Proto.TransactionMessage { ProposeVote = Write(vote.Transaction, vote.Vote, vote.Reason, vote.Detail) },
             Collected collected => new Proto.TransactionMessage { Collected = Write(collected) },
             ForgetVotes forget => new Proto.TransactionMessage { ForgetVotes = Write(forget) },
-            VoteBatch batch => new Proto.TransactionMessage { VoteBatch = Write(batch) },
-            BatchStored stored => new Proto.TransactionMessage
-            {
-                BatchStored = new() { Registered = { stored.Registered }, Accepted = { stored.Accepted } },
-            },
             PrepareVotes prepare => new Proto.TransactionMessage
             {
                 PrepareVotes = ToProto(prepare.Transaction, prepare.Prepare.Ballot,
@@ -111,7 +105,6 @@ internal static class TransactionMapping
             FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request))
         {
             Reserves = new AcceptorSet(from.PrepareAttempt.Reserves),
-            IsBatched = from.PrepareAttempt.IsBatched,
             Forgotten = from.PrepareAttempt.Forgotten.Select(id => new TransactionId(id)).ToArray(),
             TraceParent = from.PrepareAttempt.TraceParent is [_, ..] parent ? parent : null,
         },
@@ -159,10 +152,9 @@ internal static class TransactionMapping
         {
             Details = RequestMapping.FromProto(from.Collected.Details),
         },
-        Body.ForgetVotes => Read(from.ForgetVotes),
-        Body.VoteBatch => new VoteBatch(from.VoteBatch.Registrations.Select(FromProto).ToArray(),
-            from.VoteBatch.Prepared.Select(FromProto).ToArray(), from.VoteBatch.Ends.Select(Read).ToArray()),
-        Body.BatchStored => new BatchStored(from.BatchStored.Registered.ToArray(), from.BatchStored.Accepted.ToArray()),
+        Body.ForgetVotes => new ForgetVotes(FromProto(from.ForgetVotes.Transaction), from.ForgetVotes.IsUnknown
+            ? null : (Decision)from.ForgetVotes.Decision,
+            from.ForgetVotes.HasReason ? from.ForgetVotes.Reason : null),
         Body.PrepareVotes => new PrepareVotes(FromProto(from.PrepareVotes.Transaction),
             new Core.SinglePaxos.Prepare(CommandMapping.FromProto(from.PrepareVotes.Instances.Ballot),
                 RegisterMapping.FromProto(from.PrepareVotes.Instances.Instances_))),
@@ -308,16 +300,6 @@ internal static class TransactionMapping
             proto.Reason = reason;
         return proto;
     }
-
-    private static ForgetVotes Read(Proto.ForgetVotes end) =>
-        new(FromProto(end.Transaction), end.IsUnknown ? null : (Decision)end.Decision, end.HasReason ? end.Reason : null);
-
-    private static Proto.VoteBatch Write(VoteBatch batch) => new()
-    {
-        Registrations = { batch.Registrations.Select(ToProto) },
-        Prepared = { batch.Prepared.Select(ToProto) },
-        Ends = { batch.Ends.Select(Write) },
-    };
 
     private static Proto.ForgetVotes Write(ForgetVotes forget)
     {

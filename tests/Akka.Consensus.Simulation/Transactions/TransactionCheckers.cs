@@ -91,14 +91,10 @@ internal sealed class ExchangesEnd(Bank bank) : TransactionChecker(bank)
 /// <summary>P8: every message that a process sends would still be true if it crashed now and recovered.</summary>
 internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
 {
-    private readonly Dictionary<string, Transaction> _batched = [];
-
     public override string Id => "P8";
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        foreach (var prepared in (message as VoteBatch)?.Prepared ?? [])
-            _batched[VoteValue.NameOf(prepared)] = prepared;
         if (message is ITransactionMessage { Transaction: var transaction }
             && Bank.World.IsExcused(Excuse.TransactionIsInvented, Attacker.HasInvented(transaction)))
             return;
@@ -114,8 +110,6 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
                 || (Facts.Of(acknowledged.Transaction).Decided.TryGetValue(from.Address.Name, out var known) && known == Decision.Commit),
             Forget forget when from.Address.Role == Role.Coordinator => KeepsEnd(from, forget.Id),
             Collected collected => collected.Votes.All(v => Bank.Votes.HasVoted(from.Address.Name, v.Instance, Ballot.Zero)),
-            BatchStored stored => stored.Accepted.SelectMany(name => VoteValue.InstancesOf(_batched[name]))
-                .All(instance => Bank.Votes.HasVoted(from.Address.Name, instance, Ballot.Zero)),
             Unknown { Transaction: { Protocol: CommitProtocol.TwoPhase } unknown }
                 when from.Address == new RoleAddress(Role.Coordinator, unknown.Coordinator.Value) => KeepsForgotten(from, unknown),
             _ => true,
@@ -190,10 +184,12 @@ internal sealed class VotesAreTheirs(Bank bank) : TransactionChecker(bank)
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        if (message is ProposeVote direct)
-            Propose(from, direct.Transaction, VoteValue.Of(direct.Vote, direct.Reason));
-        else if (message is Voted { Transaction.Protocol: CommitProtocol.PaxosCommit } batched)
-            Propose(from, batched.Transaction, VoteValue.Of(batched.Vote, batched.Reason));
+        if (message is not ProposeVote { Transaction: var transaction } vote)
+            return;
+        var (instance, value) = (VoteValue.InstanceOf(transaction, from.Address.Name), VoteValue.Of(vote.Vote, vote.Reason));
+        if (_proposed.TryAdd(instance, value) || VoteValue.IsPrepared(_proposed[instance]) == VoteValue.IsPrepared(value))
+            return;
+        throw Broken($"{from.Name} proposes {value} in {instance}, and had proposed {_proposed[instance]}");
     }
 
     public override void BecameDurable(RoleHost role, IEvent change)
@@ -205,12 +201,5 @@ internal sealed class VotesAreTheirs(Bank bank) : TransactionChecker(bank)
             if (!_proposed.TryGetValue(instance, out var proposed) || VoteValue.IsPrepared(proposed) != VoteValue.IsPrepared(value))
                 throw Broken($"{role.Name} accepts {value} in {instance} at ballot 0, which its participant has not proposed");
         }
-    }
-
-    private void Propose(RoleHost from, Transaction transaction, Value value)
-    {
-        var instance = VoteValue.InstanceOf(transaction, from.Address.Name);
-        if (!_proposed.TryAdd(instance, value) && VoteValue.IsPrepared(_proposed[instance]) != VoteValue.IsPrepared(value))
-            throw Broken($"{from.Name} proposes {value} in {instance}, and had proposed {_proposed[instance]}");
     }
 }

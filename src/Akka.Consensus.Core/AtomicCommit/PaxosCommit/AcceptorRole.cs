@@ -69,23 +69,21 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     /// <inheritdoc/>
     public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
-        if (message is ITransactionMessage about && IsForged(about.Transaction))
-            return;
+        if (message is ITransactionMessage { Transaction: var named } && _votes.Find(VoteValue.NameOf(named)) is { } open
+            && !open.Equals(named))
+            return; // forged: its participants or acceptors differ
         switch (message)
         {
-            case VoteBatch batch when IsAdmitted && from.Role == Role.Coordinator:
-                OnBatch(now, from, batch, effects);
-                break;
             case ProposeVote { Transaction.IsSound: true } vote when IsAdmitted && vote.Transaction.Participants.Contains(from.Name):
                 OnVote(now, from, vote, effects);
                 break;
             case ForgetVotes { Transaction.IsSound: true } forget when IsAdmitted:
-                End([forget], effects);
+                OnForget(forget, effects);
                 break;
             case NeverBegun { Transaction: var invented } when IsAdmitted
                 && from == new RoleAddress(Role.Coordinator, invented.Coordinator.Value):
                 _bundles.Remove(VoteValue.NameOf(invented));
-                _votes.Drop([invented], effects);
+                _votes.Drop(invented, effects);
                 break;
             case PrepareVotes { Transaction.IsSound: true } prepare when IsAdmitted
                 && AllBelongTo(prepare.Transaction, prepare.Prepare.Instances):
@@ -149,72 +147,19 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             new Collected(transaction, votes) { Details = [.. details] });
     }
 
-    /// <summary>Whether the votes of a batch may be accepted: ballot 0 is still open for every participant, or has its yes.</summary>
-    protected virtual bool MayAcceptAll(Transaction transaction, IReadOnlyList<InstanceId> instances) =>
-        Ended(instances[0].Name) is null && !MayHaveForgotten(transaction) && instances.All(instance =>
-            State.PromisedIn(instance) == Ballot.Zero && (State.AcceptedIn(instance) is not { } vote || VoteValue.IsPrepared(vote.Value)));
-
-    /// <summary>Drops the votes that wait for the others. They would hide that the transaction may have been forgotten.</summary>
-    protected virtual void DropBundle(string name) => _bundles.Remove(name);
-
-    /// <summary>Whether its participants or acceptors differ from those of the stored transaction.</summary>
-    private bool IsForged(Transaction transaction) => _votes.Find(VoteValue.NameOf(transaction))?.Equals(transaction) == false;
-
-    private void OnBatch(TimeSpan now, RoleAddress from, VoteBatch batch, Effects effects)
-    {
-        var (registered, accepted, shared) = (new List<string>(), new List<string>(), new List<Proposal>());
-        foreach (var transaction in batch.Registrations.Where(IsValid))
-        {
-            if (_votes.Knows(transaction))
-                OnPrepare(now, from, PrepareVotes.Registering(transaction), effects);
-            else if (TryRegister(now, from, transaction, effects))
-                registered.Add(VoteValue.NameOf(transaction));
-        }
-
-        foreach (var transaction in batch.Prepared.Where(IsValid))
-        {
-            var instances = VoteValue.InstancesOf(transaction);
-            if (!MayAcceptAll(transaction, instances))
-                continue;
-
-            // A row describes only one transaction. So only those can share it that an earlier row has described.
-            var name = instances[0].Name;
-            var votes = instances.Where(i => State.AcceptedIn(i) is null).Select(i => new Proposal(i, VoteValue.Yes));
-            if (_votes.Find(name) is not null)
-                shared.AddRange(votes);
-            else if (Begin(now, transaction))
-                State.Vote(Ballot.Zero, [.. votes], effects);
-            _bundles.Remove(name);
-            accepted.Add(name);
-        }
-
-        if (shared.Count > 0)
-            State.Vote(Ballot.Zero, shared, effects);
-        End([.. batch.Ends.Where(end => IsValid(end.Transaction))], effects);
-        effects.SendWhenDurable(from, new BatchStored(registered, accepted));
-
-        bool IsValid(Transaction transaction) =>
-            transaction.IsSound && transaction.Coordinator == from.Node && transaction.Acceptors.Contains(_self) && !IsForged(transaction);
-    }
-
-    private bool TryRegister(TimeSpan now, RoleAddress from, Transaction transaction, Effects effects)
-    {
-        // The hand-over from the former voters may be complete already.
-        if (_membership.Configuration > 0 && !transaction.Acceptors.All(_membership.IsVoter))
-            return false;
-        if (!TryBegin(now, from, transaction, effects))
-            return false;
-        _votes.Register(transaction, effects);
-        return true;
-    }
-
     private void OnPrepare(TimeSpan now, RoleAddress from, PrepareVotes prepare, Effects effects)
     {
         var transaction = prepare.Transaction;
         var isRegistration = prepare.Prepare.Ballot == Ballot.Zero && !_votes.Knows(transaction);
-        if (!(isRegistration ? TryRegister(now, from, transaction, effects) : TryBegin(now, from, transaction, effects)))
+
+        // The hand-over from the former voters may be complete already.
+        if (isRegistration && _membership.Configuration > 0 && !transaction.Acceptors.All(_membership.IsVoter))
             return;
-        if (prepare.Prepare.Ballot > Ballot.Zero)
+        if (!TryBegin(now, from, transaction, effects))
+            return;
+        if (isRegistration)
+            _votes.Register(transaction, effects);
+        else if (prepare.Prepare.Ballot > Ballot.Zero)
             StoreBundle(transaction, effects); // so that an abort names only the participants that have not voted
         base.Receive(now, from, prepare.Prepare, effects);
     }
@@ -315,16 +260,12 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     /// <summary>Whether the instance has had no promise or vote since this vote arrived.</summary>
     private bool IsOpen(Proposal vote) => State.PromisedIn(vote.Instance) == Ballot.Zero && State.AcceptedIn(vote.Instance) is null;
 
-    private void End(IReadOnlyList<ForgetVotes> ends, Effects effects)
+    private void OnForget(ForgetVotes forget, Effects effects)
     {
-        foreach (var (transaction, decision, reason) in ends)
-        {
-            var name = VoteValue.NameOf(transaction);
-            DropBundle(name);
-            _votes.StoreOutcome(transaction, new VotesEnded(name, transaction.SerialNumber, decision, reason), effects);
-        }
-
-        _votes.Drop(ends.Select(end => end.Transaction), effects);
+        var (transaction, decision, reason) = forget;
+        var name = VoteValue.NameOf(transaction);
+        _bundles.Remove(name);
+        _votes.End(transaction, new VotesEnded(name, transaction.SerialNumber, decision, reason), effects);
     }
 
     private Dictionary<string, ProposeVote> BundleOf(string name)

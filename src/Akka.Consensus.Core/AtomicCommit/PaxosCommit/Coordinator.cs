@@ -27,6 +27,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private readonly TimeSpan _patience = settings.ResponseTimeout;
     private readonly TimeSpan _longestSearch = settings.Patience;
     private readonly TimeSpan _suspicion = settings.SuspicionTimeout;
+    private readonly string _name = VoteValue.NameOf(transaction);
     private readonly Quorum _quorum = Quorum.Majority(transaction.Acceptors);
     private readonly SortedDictionary<InstanceId, HashSet<NodeId>> _voters = [];
     private readonly SortedDictionary<InstanceId, Value> _chosen = [];
@@ -34,11 +35,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private readonly List<RoleAddress> _askers = [];
     private readonly SortedSet<NodeId> _acceptorsThatForgot = [];
     private readonly SortedSet<string> _participantsThatForgot = new(StringComparer.Ordinal);
-
-    // The participants whose yes has come here, to go to the acceptors in a batch.
-    private readonly HashSet<string> _prepared = [];
     private FastestQuorum? _fastest;
-    private VoteBatches? _batches;
     private AcceptorSet _reserves;
     private Attempt? _attempt;
     private Ballot _seen = Ballot.Zero;
@@ -47,54 +44,23 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private TimeSpan? _tookOverAt;
     private int _refusals;
     private bool _isQuestioned;
-    private bool _isContended;
-
-    /// <summary>The name of the transaction's instances.</summary>
-    public string Name { get; } = VoteValue.NameOf(transaction);
 
     /// <summary>Whether the node that began the transaction was removed, so that it begins no further ones.</summary>
     public bool IsCoordinatorRemoved { private get; init; }
 
     /// <inheritdoc/>
     protected override IReadOnlyCollection<string> Missing => _attempt is null && IsRegistered
-        ? [.. Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p)) && !(IsGathering && _prepared.Contains(p)))]
+        ? [.. Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p)))]
         : [.. Transaction.Acceptors.Select(a => $"acceptor {a}")];
 
     /// <summary>Whether the participants may be asked to prepare.</summary>
     protected virtual bool IsRegistered => _quorum.IsPhase1(_registered);
 
-    /// <inheritdoc/>
-    protected override bool IsBatched => _batches is not null;
+    private PrepareVotes Registration =>
+        new(Transaction, new SinglePaxos.Prepare(Ballot.Zero, [.. Transaction.Participants.Select(InstanceOf)]));
 
-    /// <summary>Whether it waits for the rest of the votes for a batch. Neither the acceptors nor those that voted need a repeat.</summary>
-    private bool IsGathering => IsBatched && IsRegistered && _prepared.Count < Transaction.Participants.Length;
-
-    /// <summary>Begins with only a majority of the acceptors if one is known to respond, and with batches if they take them.</summary>
-    public void Prefer(TimeSpan now, FastestQuorum fastest, VoteBatches batches)
-    {
-        (_fastest, _reserves) = (fastest, fastest.Reserves(now, Transaction));
-        _batches = batches.CanCarry(now, _reserves.Others(Transaction)) ? batches : null;
-    }
-
-    /// <summary>An acceptor has stored the registration of a batch.</summary>
-    public void OnRegistered(TimeSpan now, NodeId acceptor, Effects effects)
-    {
-        if (Decision is not null || IsRegistered || !_registered.Add(acceptor) || !IsRegistered || _attempt is not null)
-            return;
-        if (_reserves == default)
-            _fastest?.Record(now, _registered);
-        SendNow(now, effects);
-    }
-
-    /// <summary>An acceptor has accepted a yes of every participant.</summary>
-    public void OnAccepted(TimeSpan now, NodeId acceptor, Effects effects)
-    {
-        if (Decision is not null)
-            return;
-        foreach (var participant in Transaction.Participants)
-            AddVote(acceptor, InstanceOf(participant), VoteValue.Yes);
-        Conclude(now, effects);
-    }
+    /// <summary>Begins with only a majority of the acceptors, if one is known to respond.</summary>
+    public void Prefer(TimeSpan now, FastestQuorum fastest) => (_fastest, _reserves) = (fastest, fastest.Reserves(now, Transaction));
 
     /// <summary>Finishes a transaction that another node began. Proposes an abort for each participant without a vote.</summary>
     public void TakeOver(TimeSpan now, Effects effects)
@@ -105,7 +71,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         IsObserving = false;
         _attempt = new Attempt(nextBallot(_seen, effects), _quorum);
         foreach (var participant in Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p))))
-            _attempt.Add(InstanceOf(participant), _prepared.Contains(participant) ? VoteValue.Yes : ValueWithoutVote(participant));
+            _attempt.Add(InstanceOf(participant), ValueWithoutVote(participant));
         SendNow(now, effects);
     }
 
@@ -129,16 +95,8 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
                 OnCollected(from.Node, collected);
                 Conclude(now, effects);
                 break;
-            case Voted { Vote: Vote.Yes } voted when from.Role == Role.Participant && Transaction.Participants.Contains(from.Name):
-                _isContended |= voted.Detail?.IsContended == true;
-                if (_prepared.Add(from.Name) && AreAllPrepared(_prepared) && _attempt is null)
-                    Propose(now, effects);
-                break;
             case Promise promise when promise.Ballot == Ballot.Zero:
-                // The acceptor has long had all votes that it needs. To wait for the timeout is useless then, and there may be none.
-                if (_isQuestioned && promise.Instances.Any(i => i.Accepted is not null))
-                    Deadline = now;
-                OnRegistered(now, from.Node, effects);
+                OnRegistered(now, from.Node, promise, effects);
                 break;
             case Promise promise when _attempt is not null:
                 if (_attempt.Receive(from.Node, promise))
@@ -179,7 +137,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             case NeedDecision when from.Role == Role.CommitAcceptor && IsCollecting(now):
                 // Its answer tells whether it is still waiting for votes.
                 _isQuestioned = true;
-                effects.Send(from, PrepareVotes.Registering(Transaction));
+                effects.Send(from, Registration);
                 break;
             case NeedDecision:
                 if (MayTakeOver(now))
@@ -195,16 +153,14 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects)
     {
-        if (_attempt is not null || (now - BegunAt >= _retryInterval && !IsGathering))
+        if (_attempt is not null || now - BegunAt >= _retryInterval)
             _reserves = default;
         if (_attempt is null)
         {
             if (IsRegistered && Operations.Count > 0)
                 SendPrepare(now, Missing, effects, _reserves);
-            else if (IsCollecting(now) && _batches is not null && now == BegunAt)
-                _batches.Register(now, _reserves.Others(Transaction), Transaction, effects);
             else if (IsCollecting(now))
-                SendToAcceptors(PrepareVotes.Registering(Transaction), effects);
+                SendToAcceptors(Registration, effects);
             else if (Deadline > now)
                 effects.Send(InitialLeader, new NeedDecision(Transaction));
         }
@@ -241,37 +197,34 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     /// <inheritdoc/>
     protected override bool HasVoted(string participant) =>
-        _prepared.Contains(participant) || (_chosen.TryGetValue(InstanceOf(participant), out var vote) && VoteValue.IsPrepared(vote));
+        _chosen.TryGetValue(InstanceOf(participant), out var vote) && VoteValue.IsPrepared(vote);
 
-    private InstanceId InstanceOf(string participant) => new(Name, participant);
+    private InstanceId InstanceOf(string participant) => new(_name, participant);
 
-    /// <summary>Whether a batch may propose a yes for every participant.</summary>
-    protected virtual bool AreAllPrepared(IReadOnlySet<string> prepared) => prepared.Count == Transaction.Participants.Length;
-
-    private void Propose(TimeSpan now, Effects effects)
+    private void OnRegistered(TimeSpan now, NodeId acceptor, Promise promise, Effects effects)
     {
-        _batches?.Propose(now, _reserves.Others(Transaction), Transaction, isUrgent: _isContended, effects);
-        RestartRepeats(now);
+        // The acceptor has long had all votes that it needs. To wait for the timeout is useless then, and there may be none.
+        if (_isQuestioned && promise.Instances.Any(i => i.Accepted is not null))
+            Deadline = now;
+        if (IsRegistered || !_registered.Add(acceptor) || !IsRegistered || _attempt is not null)
+            return;
+        if (_reserves == default)
+            _fastest?.Record(now, _registered);
+        SendNow(now, effects);
     }
 
     private void OnCollected(NodeId from, Collected collected)
     {
-        // A repeated vote has gone to all acceptors, so they all need the end.
-        if (_reserves != default && _reserves.Others(Transaction).All(acceptor => acceptor.Node != from))
-            _reserves = default;
         foreach (var detail in collected.Details)
             AddDetail(detail);
         foreach (var (instance, value) in collected.Votes)
-            AddVote(from, instance, value);
-    }
-
-    private void AddVote(NodeId acceptor, InstanceId instance, Value value)
-    {
-        if (!_voters.TryGetValue(instance, out var voters))
-            _voters.Add(instance, voters = []);
-        voters.Add(acceptor);
-        if (IsChosen(_quorum, voters))
-            _chosen[instance] = value;
+        {
+            if (!_voters.TryGetValue(instance, out var voters))
+                _voters.Add(instance, voters = []);
+            voters.Add(from);
+            if (IsChosen(_quorum, voters))
+                _chosen[instance] = value;
+        }
     }
 
     /// <summary>A single no decides. A commit needs a chosen yes from every participant.</summary>
@@ -349,14 +302,8 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     private void Clear(Decision? decision, Effects effects)
     {
-        if (!MayClear)
-            return;
-        var end = new ForgetVotes(Transaction, decision, Reason);
-        foreach (var acceptor in _reserves.Others(Transaction))
-        {
-            if (_batches?.TryEnd(acceptor.Node, end) != true)
-                effects.SendWhenDurable(acceptor, end);
-        }
+        if (MayClear)
+            SendToAcceptors(new ForgetVotes(Transaction, decision, Reason), effects);
     }
 
     private void SendToAcceptors(IMessage message, Effects effects)

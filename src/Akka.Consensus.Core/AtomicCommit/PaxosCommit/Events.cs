@@ -16,7 +16,7 @@ internal sealed record VotesEnded(string Name, SerialNumber Serial, Decision? De
     long IPastTransaction<string>.Nonce => 0;
 }
 
-/// <summary>An acceptor has accepted votes of a transaction, and perhaps of others that earlier events describe.</summary>
+/// <summary>An acceptor has accepted votes of one transaction.</summary>
 internal sealed record VotesAccepted(Transaction Transaction, Ballot Ballot, IReadOnlyList<Proposal> Proposals)
     : SinglePaxos.Voted(Ballot, Proposals);
 

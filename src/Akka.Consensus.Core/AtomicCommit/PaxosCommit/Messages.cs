@@ -10,7 +10,6 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 //   phase 2a  participant --ProposeVote--> acceptors
 //   phase 2b  acceptor --Collected--> leader                   all votes of the transaction in one message, stored in one row
 //   phase 2   leader --Decide--> participants --Acknowledged--> leader
-//   batches   participant --Voted--> leader --VoteBatch--> acceptors --BatchStored--> leader       for attempts: see VoteBatches
 //   recovery  leader --PrepareVotes--> acceptors --SinglePaxos Promise--> leader        all instances of the transaction in one message
 //             leader --AcceptVotes--> acceptors --SinglePaxos Accepted--> leader
 //   the end   leader --ForgetVotes--> acceptors; leader --Forget--> participants
@@ -29,11 +28,7 @@ internal sealed record Collected(Transaction Transaction, IReadOnlyList<Proposal
 }
 
 /// <summary>Phase 1a, for the instances of one transaction. At ballot 0 it only registers the transaction.</summary>
-internal sealed record PrepareVotes(Transaction Transaction, SinglePaxos.Prepare Prepare) : ITransactionMessage
-{
-    public static PrepareVotes Registering(Transaction transaction) =>
-        new(transaction, new SinglePaxos.Prepare(Ballot.Zero, VoteValue.InstancesOf(transaction)));
-}
+internal sealed record PrepareVotes(Transaction Transaction, SinglePaxos.Prepare Prepare) : ITransactionMessage;
 
 /// <summary>Phase 2a of a higher ballot, for the instances of one transaction.</summary>
 internal sealed record AcceptVotes(Transaction Transaction, Accept Accept) : ITransactionMessage;
@@ -45,31 +40,6 @@ internal sealed record AcceptVotes(Transaction Transaction, Accept Accept) : ITr
 /// <param name="Decision">The outcome; null if no node knows it any more.</param>
 /// <param name="Reason">The reason for an abort.</param>
 internal sealed record ForgetVotes(Transaction Transaction, Decision? Decision, string? Reason) : ITransactionMessage;
-
-/// <summary>What one coordinator has for an acceptor, about many of its transactions.</summary>
-/// <param name="Registrations">Stands for a <see cref="PrepareVotes"/> at ballot 0 for each.</param>
-/// <param name="Prepared">Stands for a <see cref="ProposeVote"/> with a yes from each of their participants.</param>
-/// <param name="Ends">The transactions that have ended.</param>
-internal sealed record VoteBatch(IReadOnlyList<Transaction> Registrations, IReadOnlyList<Transaction> Prepared,
-    IReadOnlyList<ForgetVotes> Ends) : IMessage
-{
-    /// <summary>The maximum number of entries in all three lists.</summary>
-    public const int MaxEntries = 256;
-
-    /// <summary>The maximum size of the entries, in bytes. The answer is smaller.</summary>
-    public const int MaxBytes = 32 * 1024;
-}
-
-/// <summary>
-/// What an acceptor has durably stored of a <see cref="VoteBatch"/>. It names each transaction, so it is true whenever it arrives, also
-/// after a restart of the coordinator.
-/// </summary>
-/// <param name="Registered">The <see cref="VoteValue.NameOf"/> each registered transaction.</param>
-/// <param name="Accepted">That of each transaction for which it has accepted a yes of every participant at ballot 0.</param>
-internal sealed record BatchStored(IReadOnlyList<string> Registered, IReadOnlyList<string> Accepted) : IMessage;
-
-/// <summary>A coordinator's reminder to send a batch that has not filled.</summary>
-internal sealed record BatchDue : IMessage;
 
 /// <summary>The transaction has ended, and its votes are forgotten.</summary>
 /// <param name="Name">The name of the transaction's Paxos instances.</param>

@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 
 /// <summary>
-/// A participant of Paxos Commit, the resource manager of the paper. Proposes its own vote at ballot 0 to the acceptors, directly or in
-/// the coordinator's batch. When in doubt it asks the coordinator, and if that is silent, one node after another to finish the transaction.
+/// A participant of Paxos Commit, the resource manager of the paper. Proposes its own vote at ballot 0 to every acceptor. When in doubt it
+/// asks the coordinator, and if that is silent, one node after another to finish the transaction.
 /// </summary>
 /// <remarks>Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §4.</remarks>
 internal class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
@@ -24,18 +24,10 @@ internal class Participant(string name, Transaction transaction, Operation opera
     /// <inheritdoc/>
     public override void SendVote(Vote vote, string? reason, Effects effects)
     {
-        if (IsBatched && vote == Vote.Yes)
-        {
-            base.SendVote(vote, reason, effects);
-        }
-        else
-        {
-            var proposal = new ProposeVote(Transaction, vote, reason, Detail is null ? null : Detail with { KnowsBatches = true });
-            foreach (var acceptor in Reserves.Others(Transaction))
-                effects.SendWhenDurable(acceptor, proposal);
-        }
-
-        (Reserves, IsBatched) = (default, false);
+        var proposal = new ProposeVote(Transaction, vote, reason, Detail);
+        foreach (var acceptor in Reserves.Others(Transaction))
+            effects.SendWhenDurable(acceptor, proposal);
+        Reserves = default;
     }
 
     /// <summary>

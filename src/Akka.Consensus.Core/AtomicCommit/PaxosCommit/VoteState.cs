@@ -34,7 +34,8 @@ internal class VoteState : AcceptorState
 
     /// <summary>Whether a promise or a vote of the transaction is stored.</summary>
     public bool Knows(Transaction transaction) => _open.ContainsKey(VoteValue.NameOf(transaction))
-        || VoteValue.InstancesOf(transaction).Any(instance => PromisedIn(instance) > Ballot.Zero || AcceptedIn(instance) is not null);
+        || transaction.Participants.Any(p => PromisedIn(VoteValue.InstanceOf(transaction, p)) > Ballot.Zero
+        || AcceptedIn(VoteValue.InstanceOf(transaction, p)) is not null);
 
     /// <summary>The outcome of the transaction with this instance name; null if it has not ended, or has been forgotten.</summary>
     public VotesEnded? Ended(string name) => _ended.Find(name);
@@ -104,27 +105,21 @@ internal class VoteState : AcceptorState
     /// <summary>A transaction has ended: stores its outcome, then forgets its votes.</summary>
     public void End(Transaction transaction, VotesEnded ended, Effects effects)
     {
-        StoreOutcome(transaction, ended, effects);
-        Drop([transaction], effects);
+        if (Ended(ended.Name) is null && (ended.Decision is not null || !MayHaveForgotten(transaction)))
+        {
+            Apply(ended);
+            effects.Persist(ended);
+            _hasWritten = true;
+        }
+
+        Drop(transaction, effects);
     }
 
-    /// <summary>The first half of <see cref="End"/>, for transactions that share one <see cref="Drop"/>.</summary>
-    public void StoreOutcome(Transaction transaction, VotesEnded ended, Effects effects)
+    /// <summary>Forgets the votes of a transaction without storing an outcome.</summary>
+    public void Drop(Transaction transaction, Effects effects)
     {
-        if (Ended(ended.Name) is not null || (ended.Decision is null && MayHaveForgotten(transaction)))
-            return;
-        Apply(ended);
-        effects.Persist(ended);
-        _hasWritten = true;
-    }
-
-    /// <summary>Forgets the votes of transactions in one row, without storing an outcome.</summary>
-    public void Drop(IEnumerable<Transaction> transactions, Effects effects)
-    {
-        List<InstanceId> instances = [.. transactions.SelectMany(VoteValue.InstancesOf)];
-        foreach (var instance in instances)
-            _open.Remove(instance.Name);
-        Forget(instances, effects);
+        _open.Remove(VoteValue.NameOf(transaction));
+        Forget([.. transaction.Participants.Select(p => VoteValue.InstanceOf(transaction, p))], effects);
     }
 
     /// <inheritdoc/>

@@ -1,7 +1,6 @@
 using Akka.Consensus.Checkers.Transactions;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Simulation.Kit;
 
@@ -71,8 +70,6 @@ internal sealed class RequestOracles(Bank bank) : Observer
     {
         if (message is Wound)
             World.Probes.Hit(RequestProbe.Wounded);
-        else if (message is VoteBatch { Prepared.Count: > 1 })
-            World.Probes.Hit(RequestProbe.BatchHadSeveralTransactions);
     }
 
     public override void BecameDurable(RoleHost role, IEvent change)

@@ -20,7 +20,6 @@ internal enum RequestProbe
     WaitedInADatabase,
     Wounded,
     LateMessageWasSealed,
-    BatchHadSeveralTransactions,
 }
 
 /// <summary><c>ExecuteAsync</c>. The bank's checkers run too, but their mutants are in <see cref="TransactionsSubject"/>.</summary>
@@ -40,7 +39,7 @@ internal sealed class RequestsSubject : Subject
         ExpiryOracles.NeverApplied, Liveness.Rule(ExpiryOracles.Shrinks),
     ];
 
-    public override IReadOnlyList<Mutant> Mutants { get; } = [.. RequestMutants.All, .. ExpiryMutants.All, .. BatchMutants.All];
+    public override IReadOnlyList<Mutant> Mutants { get; } = [.. RequestMutants.All, .. ExpiryMutants.All];
 
     public override RunResult Run(RunRequest request) => request.Seed % 50 == 3
         ? new SilenceRun(request, new RequestCores()).Run(request.Seed)
