@@ -65,6 +65,8 @@ internal sealed record Run(ClientId Client, long Number, Transaction Transaction
     /// <summary>The maximum total size of the operations, in bytes. Together with the transaction it fits into a remote frame.</summary>
     public const int MaxBytes = 80 * 1024;
 
+    private const int TraceParentLength = 55;
+
     /// <summary>The request of which this is an attempt; null for a transaction that does not wait.</summary>
     public RequestTag? Request { get; init; }
 
@@ -77,6 +79,7 @@ internal sealed record Run(ClientId Client, long Number, Transaction Transaction
     /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Timeout >= TimeSpan.Zero && Operations.Count == Transaction.Participants.Length
         && Request?.IsSound != false && Command.IsInRange(MaxSilence.Ticks)
+        && Support.PlainText.IsValid(TraceParent ?? "", TraceParentLength)
         && Operations.All(o => o.IsSound) && Operations.Sum(o => o.Size) <= MaxBytes;
 }
 

@@ -84,7 +84,8 @@ internal class ParticipantRole : IRole
         : _settings.BusyTickInterval;
 
     /// <summary>Whether it only waits for forgets. Then it needs a tick only after <see cref="CommitSettings.ForgetWait"/>.</summary>
-    public bool IsSettled => Branches.All(b => b is { State: BranchState.Done, IsPatient: true });
+    /// <remarks>No forget is on its way for a recovered transaction, which this incarnation has not acknowledged.</remarks>
+    public bool IsSettled => Branches.All(b => b is { State: BranchState.Done, IsPatient: true } && b.AskedAt != default);
 
     /// <summary>Whether the participant has no record of a transaction, and cannot have dropped one for its age.</summary>
     public bool IsNew(Transaction transaction) => _table.BranchOf(transaction) is null && !MayHaveForgotten(transaction)

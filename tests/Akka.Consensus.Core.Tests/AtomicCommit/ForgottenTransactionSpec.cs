@@ -116,6 +116,7 @@ public sealed class ForgottenTransactionSpec
             memory.Vote(Ballot.Zero, [new(VoteValue.InstanceOf(transaction, "a"), VoteValue.Of(Vote.Yes, null))], _effects);
             memory.End(transaction, new VotesEnded(VoteValue.NameOf(transaction), transaction.SerialNumber, Decision.Commit, null),
                 _effects);
+            memory.DropEnded(_effects);
         }
 
         var again = new VoteState(Settings);

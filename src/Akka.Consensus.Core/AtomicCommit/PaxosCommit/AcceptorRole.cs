@@ -56,12 +56,13 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     }
 
     /// <inheritdoc/>
-    public override Pace Pace => _leftovers.IsEmpty ? base.Pace : Pace.Busy;
+    public override Pace Pace => _leftovers.IsEmpty && !_votes.HasEnded ? base.Pace : Pace.Busy;
 
     /// <inheritdoc/>
     public override void Tick(TimeSpan now, Effects effects)
     {
         base.Tick(now, effects);
+        _votes.DropEnded(effects);
         if (IsAdmitted)
             FinishLeftovers(now, effects);
     }
@@ -83,7 +84,7 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             case NeverBegun { Transaction: var invented } when IsAdmitted
                 && from == new RoleAddress(Role.Coordinator, invented.Coordinator.Value):
                 _bundles.Remove(VoteValue.NameOf(invented));
-                _votes.Drop(invented, effects);
+                _votes.Drop([invented], effects);
                 break;
             case PrepareVotes { Transaction.IsSound: true } prepare when IsAdmitted
                 && AllBelongTo(prepare.Transaction, prepare.Prepare.Instances):

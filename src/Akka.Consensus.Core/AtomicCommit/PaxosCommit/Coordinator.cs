@@ -57,7 +57,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     protected virtual bool IsRegistered => _quorum.IsPhase1(_registered);
 
     private PrepareVotes Registration =>
-        new(Transaction, new SinglePaxos.Prepare(Ballot.Zero, [.. Transaction.Participants.Select(InstanceOf)]));
+        new(Transaction, new SinglePaxos.Prepare(Ballot.Zero, VoteValue.InstancesOf(Transaction)));
 
     /// <summary>Begins with only a majority of the acceptors, if one is known to respond.</summary>
     public void Prefer(TimeSpan now, FastestQuorum fastest) => (_fastest, _reserves) = (fastest, fastest.Reserves(now, Transaction));

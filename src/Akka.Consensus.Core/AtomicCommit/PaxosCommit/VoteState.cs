@@ -10,6 +10,7 @@ internal class VoteState : AcceptorState
     private readonly SortedDictionary<string, Transaction> _open = new(StringComparer.Ordinal);
     private readonly ForgottenSerials _forgotten;
     private readonly RecentOutcomes<string, VotesEnded> _ended;
+    private readonly List<Transaction> _toDrop = [];
     private bool _hasWritten;
 
     /// <summary>An acceptor's memory, empty. With few outcomes to remember, checkpoints are small and come sooner.</summary>
@@ -23,6 +24,9 @@ internal class VoteState : AcceptorState
     /// <summary>The transactions with stored promises or votes.</summary>
     public IReadOnlyCollection<Transaction> Open => _open.Values;
 
+    /// <summary>Whether <see cref="DropEnded"/> has something to do.</summary>
+    public bool HasEnded => _toDrop.Count > 0;
+
     /// <summary>The number of remembered outcomes.</summary>
     public int EndedCount => _ended.Count;
 
@@ -34,8 +38,7 @@ internal class VoteState : AcceptorState
 
     /// <summary>Whether a promise or a vote of the transaction is stored.</summary>
     public bool Knows(Transaction transaction) => _open.ContainsKey(VoteValue.NameOf(transaction))
-        || transaction.Participants.Any(p => PromisedIn(VoteValue.InstanceOf(transaction, p)) > Ballot.Zero
-        || AcceptedIn(VoteValue.InstanceOf(transaction, p)) is not null);
+        || VoteValue.InstancesOf(transaction).Any(instance => PromisedIn(instance) > Ballot.Zero || AcceptedIn(instance) is not null);
 
     /// <summary>The outcome of the transaction with this instance name; null if it has not ended, or has been forgotten.</summary>
     public VotesEnded? Ended(string name) => _ended.Find(name);
@@ -102,7 +105,7 @@ internal class VoteState : AcceptorState
         Recover(registered);
     }
 
-    /// <summary>A transaction has ended: stores its outcome, then forgets its votes.</summary>
+    /// <summary>A transaction has ended: stores its outcome. Its votes stay until <see cref="DropEnded"/>.</summary>
     public void End(Transaction transaction, VotesEnded ended, Effects effects)
     {
         if (Ended(ended.Name) is null && (ended.Decision is not null || !MayHaveForgotten(transaction)))
@@ -112,14 +115,24 @@ internal class VoteState : AcceptorState
             _hasWritten = true;
         }
 
-        Drop(transaction, effects);
+        if (Knows(transaction))
+            _toDrop.Add(transaction);
     }
 
-    /// <summary>Forgets the votes of a transaction without storing an outcome.</summary>
-    public void Drop(Transaction transaction, Effects effects)
+    /// <summary>Forgets the votes of all ended transactions in one row. Until then, the state is that of a crash before this row.</summary>
+    public void DropEnded(Effects effects)
     {
-        _open.Remove(VoteValue.NameOf(transaction));
-        Forget([.. transaction.Participants.Select(p => VoteValue.InstanceOf(transaction, p))], effects);
+        Drop(_toDrop, effects);
+        _toDrop.Clear();
+    }
+
+    /// <summary>Forgets the votes of transactions without storing an outcome.</summary>
+    public void Drop(IEnumerable<Transaction> transactions, Effects effects)
+    {
+        List<InstanceId> instances = [.. transactions.SelectMany(VoteValue.InstancesOf)];
+        foreach (var instance in instances)
+            _open.Remove(instance.Name);
+        Forget(instances, effects);
     }
 
     /// <inheritdoc/>

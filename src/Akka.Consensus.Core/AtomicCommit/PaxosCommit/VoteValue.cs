@@ -8,8 +8,7 @@ internal static class VoteValue
 {
     private const string Aborted = "aborted:";
 
-    /// <summary>The value of a participant that is prepared.</summary>
-    public static Value Yes { get; } = Value.Of("prepared");
+    private static readonly Value Yes = Value.Of("prepared");
 
     /// <summary>The value of a vote.</summary>
     public static Value Of(Vote vote, string? reason) => vote == Vote.No ? ToAbort(reason ?? "") : Yes;

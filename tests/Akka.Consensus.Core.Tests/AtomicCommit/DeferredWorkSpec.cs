@@ -1,0 +1,84 @@
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
+using Xunit;
+using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
+
+namespace Akka.Consensus.Core.Tests.AtomicCommit;
+
+/// <summary>Work that a voter puts off or leaves out under load, and the limits of that.</summary>
+public sealed class DeferredWorkSpec
+{
+    private static readonly CommitSettings Settings = new();
+    private static readonly NodeId[] Nodes = [new("n1"), new("n2"), new("n3")];
+
+    private readonly Effects _effects = new();
+
+    [Theory(DisplayName = "A forget should wait longer only while commits go on, and not for too many participants")]
+    [InlineData(0, 1, 1)]
+    [InlineData(3, 1, 4)]
+    [InlineData(20, 1, 8)]
+    [InlineData(20, 2000, 1)]
+    public void A_forget_should_wait_for_a_bounded_time(int busySeconds, int participants, int sentAfter)
+    {
+        var forgets = new DeferredForgets(Settings);
+        for (var i = 0; i < participants; i++)
+            forgets.Add(TimeSpan.Zero, $"p{i}", new TransactionId("first"));
+
+        var seconds = 0;
+        while (!_effects.Items.Any(effect => effect.To.Name == "p0") && ++seconds < 30)
+        {
+            if (seconds <= busySeconds)
+                forgets.Add(TimeSpan.FromSeconds(seconds), "busy", new TransactionId($"t{seconds}"));
+            forgets.Send(TimeSpan.FromSeconds(seconds), _effects);
+        }
+
+        Assert.Equal(sentAfter, seconds);
+        Assert.True(TimeSpan.FromSeconds(seconds) < Settings.ForgetWait);
+    }
+
+    [Fact(DisplayName = "One attempt should probe all acceptors, and all should if that gets no answer")]
+    public void One_attempt_should_probe()
+    {
+        var (fastest, interval) = (new FastestQuorum(Settings), Settings.RetryInterval);
+        fastest.Record(TimeSpan.Zero, Nodes[..2]);
+
+        var used = new[] { TimeSpan.Zero, interval, interval, 2 * interval, 2 * interval }
+            .Select(now => fastest.Reserves(now, New(1)).Others(New(1)).Count());
+
+        Assert.Equal([2, 3, 2, 3, 3], used);
+    }
+
+    [Fact(DisplayName = "Ended transactions should share the row that forgets their votes, and a crash before it should lose no outcome")]
+    public void Ends_should_share_a_row()
+    {
+        var (votes, recovered) = (new VoteState(Settings), new VoteState(Settings));
+        foreach (var transaction in Enumerable.Range(1, 3).Select(New))
+        {
+            votes.Register(transaction, _effects);
+            votes.Vote(Ballot.Zero, [new(VoteValue.InstanceOf(transaction, "a"), VoteValue.Of(Vote.Yes, null))], _effects);
+            votes.End(transaction, new(VoteValue.NameOf(transaction), transaction.SerialNumber, Decision.Commit, null), _effects);
+        }
+
+        foreach (var effect in _effects.Items)
+            recovered.Recover(effect.Event!);
+        _effects.Clear();
+        votes.DropEnded(_effects);
+
+        Assert.Equal(3, recovered.EndedCount);
+        recovered.Recover(Assert.Single(_effects.Items).Event!);
+        Assert.All([votes, recovered], state => Assert.Equal((0, 0), (state.Open.Count, state.Count)));
+    }
+
+    [Fact(DisplayName = "A copy of a transaction with another id or nonce should have its own name")]
+    public void A_copy_should_not_keep_the_name()
+    {
+        var first = New(1);
+
+        Assert.Equal("t1#1", VoteValue.NameOf(first));
+        Assert.Equal(["t1#2", "u#1"], new[] { first with { Nonce = 2 }, first with { Id = new("u") } }.Select(VoteValue.NameOf));
+    }
+
+    private static Transaction New(int serial) =>
+        new(new($"t{serial}"), serial, CommitProtocol.PaxosCommit, Nodes[0], ["a"], [.. Nodes], serial);
+}
