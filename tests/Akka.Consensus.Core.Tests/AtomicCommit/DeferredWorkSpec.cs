@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
+using Akka.Consensus.Core.Members;
 using Xunit;
 using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
@@ -68,6 +69,24 @@ public sealed class DeferredWorkSpec
         Assert.Equal(3, recovered.EndedCount);
         recovered.Recover(Assert.Single(_effects.Items).Event!);
         Assert.All([votes, recovered], state => Assert.Equal((0, 0), (state.Open.Count, state.Count)));
+    }
+
+    [Fact(DisplayName = "A vote that arrives between an end and the drop of its votes should not make the acceptor promise as if new")]
+    public void A_late_vote_should_not_hide_the_drop()
+    {
+        var (acceptor, transaction) = (new AcceptorRole(Nodes[0], Settings), New(1) with { Participants = ["a", "b", "c"] });
+        var (leader, instance) = (new RoleAddress(Role.Coordinator, "n1"), VoteValue.InstanceOf(transaction, "b"));
+        acceptor.Receive(default, RoleAddress.Acceptor(Nodes[0]), new VotingStatus(IsAdmitted: true), _effects);
+        var accept = new Core.SinglePaxos.Accept(new Ballot(5, Nodes[0]), [new(instance, VoteValue.Of(Vote.Yes, null))]);
+        acceptor.Receive(default, leader, new AcceptVotes(transaction, accept), _effects);
+        acceptor.Receive(default, leader, new ForgetVotes(transaction, Decision: null, Reason: null), _effects);
+        acceptor.Receive(default, new RoleAddress(Role.Participant, "a"), new ProposeVote(transaction, Vote.Yes, Reason: null), _effects);
+        acceptor.Tick(default, _effects);
+        _effects.Clear();
+
+        acceptor.Receive(default, leader, new PrepareVotes(transaction, new(new Ballot(2, Nodes[1]), [instance])), _effects);
+
+        Assert.IsType<Unknown>(Assert.Single(_effects.Items, effect => effect.Message is not null).Message);
     }
 
     [Fact(DisplayName = "A copy of a transaction with another id or nonce should have its own name")]

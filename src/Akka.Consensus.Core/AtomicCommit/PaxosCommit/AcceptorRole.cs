@@ -56,12 +56,16 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     }
 
     /// <inheritdoc/>
-    public override Pace Pace => _leftovers.IsEmpty && !_votes.HasEnded ? base.Pace : Pace.Busy;
+    public override Pace Pace => _leftovers.IsEmpty && _votes.ToDrop.Count == 0 ? base.Pace : Pace.Busy;
 
     /// <inheritdoc/>
     public override void Tick(TimeSpan now, Effects effects)
     {
         base.Tick(now, effects);
+
+        // A vote that has arrived since the end would hide that the transaction is forgotten.
+        foreach (var ended in _votes.ToDrop)
+            _bundles.Remove(VoteValue.NameOf(ended));
         _votes.DropEnded(effects);
         if (IsAdmitted)
             FinishLeftovers(now, effects);

@@ -24,8 +24,8 @@ internal class VoteState : AcceptorState
     /// <summary>The transactions with stored promises or votes.</summary>
     public IReadOnlyCollection<Transaction> Open => _open.Values;
 
-    /// <summary>Whether <see cref="DropEnded"/> has something to do.</summary>
-    public bool HasEnded => _toDrop.Count > 0;
+    /// <summary>The transactions that wait for <see cref="DropEnded"/>.</summary>
+    public IReadOnlyList<Transaction> ToDrop => _toDrop;
 
     /// <summary>The number of remembered outcomes.</summary>
     public int EndedCount => _ended.Count;
