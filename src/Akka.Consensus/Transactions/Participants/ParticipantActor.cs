@@ -354,14 +354,15 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _traces.Update();
         if (_snapshots.Plan.TryBegin(Role.Receipts.Count, Role.OutcomeCount))
             _snapshots.Take(() => _owners.Sign(CreateCheckpoint()), WhenDurable);
-        if (!Role.IsSettled)
-        {
-            _timers.TickWithin(Role.TickInterval);
-            return;
-        }
+        var (isSettled, awaitsForget) = (Role.IsSettled, Role.Branches.Count > 0);
+        if (isSettled)
+            Wiring.Active.Forget(Wiring.Name);
 
-        Wiring.Active.Forget(Wiring.Name);
-        _timers.SlowDown(Role.Branches.Count > 0 ? Wiring.Settings.Commit.ForgetWait : null);
+        // Ticks postpone a receive timeout. An entity that passivated now would be started again for its forget.
+        if (!isSettled || (awaitsForget && Context.ReceiveTimeout is not null))
+            _timers.TickWithin(Role.TickInterval);
+        else
+            _timers.SlowDown(awaitsForget ? Wiring.Settings.Commit.ForgetWait : null);
     }
 
     /// <summary>
