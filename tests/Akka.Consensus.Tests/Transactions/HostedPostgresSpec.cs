@@ -205,6 +205,8 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
 
     private async Task<IActorRef> StartPlainAsync(IHost host, string persistenceId, string sale)
     {
+        // A watcher can learn of an actor's end before its parent has freed the name.
+        await UntilAsync(() => ((ExtendedActorSystem)host.System()).Guardian.GetChild(["invoices"]).IsNobody());
         var actor = host.System().ActorOf(PropsOf(persistenceId), "invoices");
         ActorRegistry.For(host.System()).Register<Samples.Invoices>(actor, overwrite: true);
         Assert.IsType<Committed>(await SellAsync(host, sale));
