@@ -90,8 +90,9 @@ public sealed class ConsensusLease : Coordination.Lease
     /// shard gets true without waiting for the confirmation.</returns>
     public override Task<bool> Release()
     {
+        // Only a singleton or shard identifies its holder. A pool thread may still have the cell of an unrelated actor.
         var caller = LeaseOwners.Of(_system).Caller;
-        return (caller is null && _holders.Values.ToList() is [var only] ? only : HolderFor(caller)).Release(caller);
+        return (caller is not { HasNoMargin: true } && _holders.Values.ToList() is [var only] ? only : HolderFor(caller)).Release(caller);
     }
 
     /// <summary>Whether the lease is certainly held, by the client's own deadline. Sends no request.</summary>

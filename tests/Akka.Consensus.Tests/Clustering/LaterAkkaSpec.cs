@@ -55,11 +55,13 @@ public sealed class LaterAkkaSpec : ClusteredHosts
         Assert.False(answer.IsCompleted);
     }
 
-    [Fact]
-    public async Task A_recognized_shard_should_run_under_another_lease_name_and_release_it_from_another_thread()
+    [Theory]
+    [InlineData(typeof(PoolLease))]
+    [InlineData(typeof(StaleCellLease))]
+    public async Task A_recognized_shard_should_run_under_another_lease_name_and_release_it_from_another_thread(Type type)
     {
         var host = await StartAsync(akka => akka
-            .AddHocon($"{LeasePath}.lease-class = \"{typeof(PoolLease).AssemblyQualifiedName}\"", HoconAddMode.Prepend)
+            .AddHocon($"{LeasePath}.lease-class = \"{type.AssemblyQualifiedName}\"", HoconAddMode.Prepend)
             .WithShardRegion<ShardRegion>("many", _ => Props.Create<Runner>(), ByText, InDistributedData));
         var entity = await Find<ShardRegion>(host).Ask<ActorRefWithCell>("with-hyphen", Patience);
         var locks = ReplicatedLocks.Get(host.System());
@@ -182,6 +184,19 @@ public sealed class LaterAkkaSpec : ClusteredHosts
         private readonly Lazy<ConsensusLease> _lease = new(() => new(settings, system));
 
         protected override ConsensusLease Inner => _lease.Value;
+    }
+
+    /// <summary>Releases on a thread that has the cell of another actor. Akka.TestKit leaves such threads in the pool.</summary>
+    private sealed class StaleCellLease(LeaseSettings settings, ExtendedActorSystem system) : PoolLease(settings, system)
+    {
+        private readonly ActorCell _cell = ((LocalActorRef)system.Guardian).Cell;
+
+        public override Task<bool> Release() => Task.Run(() =>
+        {
+            Task<bool>? released = null;
+            _cell.UseThreadContext(() => released = Inner.Release());
+            return released!;
+        });
     }
 
     /// <summary>Acquires for the singleton and one shard on a thread of the pool, as Akka would after an <c>await</c>.</summary>
