@@ -505,10 +505,12 @@ internal class ParticipantRole : IRole
     {
         if (Find(id) is not { State: BranchState.Done } branch)
             return;
-        if (branch.Request is null)
-            Store(new BranchForgotten(id), effects);
-        else
+
+        // A recovered commit is not put off again. An entity that passivates after each commit would never store any forget.
+        if (branch.IsPatient)
             _forgets.Add(now, id, effects);
+        else
+            Store(new BranchForgotten(id), effects);
         _table.Remove(id);
     }
 

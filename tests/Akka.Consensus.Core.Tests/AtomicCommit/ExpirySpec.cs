@@ -99,6 +99,25 @@ public sealed class ExpirySpec
         Assert.Equal([EffectKind.Persist, EffectKind.SendWhenDurable], effects.Select(effect => effect.Kind));
     }
 
+    [Fact]
+    public void An_entity_that_passivates_after_each_commit_should_not_accumulate_them()
+    {
+        foreach (var serial in Enumerable.Range(1, 10))
+        {
+            var (entity, transaction) = (Start(Begin, _journal), New(serial));
+            Receive(entity, Begin, new Prepare(transaction, Operation.None, new RequestTag((uint)serial, 0, serial, true)));
+            entity.Answer(Begin, transaction.Id, Vote.Yes, reason: null, _effects);
+            entity.Receive(Begin, Voter, new Decide(transaction, Decision.Commit), _effects);
+            entity.Tick(Begin + Settings.DecisionWait, _effects);
+            _journal.AddRange(_effects.Items.Select(effect => effect.Event).OfType<IEvent>());
+            foreach (var acknowledged in _effects.Items.Select(effect => effect.Message).OfType<Acknowledged>().ToList())
+                Receive(entity, Begin + Settings.DecisionWait, new Forget(acknowledged.Transaction.Id));
+            Assert.Empty(entity.Branches);
+        }
+
+        Assert.Equal(New(10), Assert.Single(Start(Begin, _journal).Branches).Transaction);
+    }
+
     private static ParticipantRole NewEntity() => new("a", Settings, isOneJournal: true);
 
     private static Transaction New(int serial) => new(new($"t{serial}"), serial, CommitProtocol.TwoPhase, Voter.Node, ["a"], [], serial);
