@@ -16,6 +16,9 @@ internal sealed partial record TransactionCause(string State, string Text, strin
     private const string Coordinator = "coordinator ";
     private const string Majority = "a majority of ";
 
+    // An entity reports a transaction at its next tick. Until then, a missing or outdated report says nothing about the cause.
+    private static readonly TimeSpan ReportDelay = 2 * new CommitSettings().DecisionWait;
+
     /// <summary>The transactions that it waits for.</summary>
     public IReadOnlyList<TransactionId> Blockers { get; private init; } = [];
 
@@ -32,7 +35,7 @@ internal sealed partial record TransactionCause(string State, string Text, strin
     public static TransactionCause Of(IReadOnlyList<TransactionStatus> reports, IReadOnlySet<string>? responders,
         IReadOnlyDictionary<string, string> faults) =>
         FindUnconfirmed(reports, faults) ?? FindUnreachableDeciders(reports, responders) ?? FindPreparing(reports)
-        ?? FindSilent(reports, faults) ?? DescribeUndecided(reports);
+        ?? FindSilent(reports, faults) ?? (IsYoung(reports) ? new(UndecidedState(reports), "in progress") : DescribeUndecided(reports));
 
     private static TransactionCause? FindUnconfirmed(IReadOnlyList<TransactionStatus> reports, IReadOnlyDictionary<string, string> faults)
     {
@@ -84,7 +87,8 @@ internal sealed partial record TransactionCause(string State, string Text, strin
         // Other voters only ask for the outcome, and await every participant.
         var own = CoordinatorOf(reports) is { } node ? Coordinator + node : null;
         var silent = reports.Where(r => r.State == "undecided" && (own is null || r.Place == own)).SelectMany(ParticipantNames.AwaitedBy)
-            .Distinct().Where(name => After(Acceptor, name) is null && !reports.Any(r => ParticipantNames.IsFrom(r, name)));
+            .Distinct().Where(name => After(Acceptor, name) is null && !reports.Any(r => ParticipantNames.IsFrom(r, name)))
+            .Where(name => faults.ContainsKey(name) || !IsYoung(reports));
         return Join("preparing", [.. silent.Select(name => (WithFault(name, faults, "has not voted, or cannot be reached"), name))]);
     }
 
@@ -122,6 +126,8 @@ internal sealed partial record TransactionCause(string State, string Text, strin
         $"{ParticipantNames.Short(name)} {faults.GetValueOrDefault(name, otherwise)}";
 
     private static string NameOf(TransactionStatus report) => ParticipantNames.Short(report.Participant ?? report.Place);
+
+    private static bool IsYoung(IReadOnlyList<TransactionStatus> reports) => reports.All(report => report.Age < ReportDelay);
 
     private static bool IsInDoubt(TransactionStatus report) => report.State is "in doubt" or "pre-committed";
 

@@ -32,7 +32,7 @@ public sealed class TransactionOverviewSpec
         Assert.Equal(
         [
             "TRANSACTION                PROTOCOL      STATE      FOR   BLOCKS  AT     CAUSE",
-            "order-17.0123456789abcdef  paxos-commit  preparing  1.0s  1       two:2  invoices has not voted",
+            "order-17.0123456789abcdef  paxos-commit  preparing  3.0s  1       two:2  invoices has not voted",
             "order-18                   paxos-commit  waiting    9.0s  0       one:1  "
                 + "waits for key 'ada' of wallet/ada, held by order-17; invoices has not voted",
             "Count: 2 in 3 processes",
@@ -79,6 +79,19 @@ public sealed class TransactionOverviewSpec
 
         lists[1] = lists[1] with { Faults = [new("entity:my%20seats/a, b", "cannot recover. The row is damaged.")] };
         Assert.Equal("my seats/a, b cannot recover. The row is damaged.", CauseOf(lists));
+    }
+
+    [Fact]
+    public void A_young_transaction_should_blame_nobody_for_a_report_that_is_not_yet_due()
+    {
+        var age = TimeSpan.FromSeconds(1.5);
+        var lists = Lists(Coordinator("t", "n1", $"{Wallet}, {Invoices}") with { Age = age });
+
+        Assert.Equal("in progress", CauseOf(lists));
+        Assert.Equal("in progress", CauseOf(AtWallet("t", "in doubt", Majority) with { Age = age }));
+
+        lists[1] = lists[1] with { Faults = [new(Wallet, "cannot recover. The row is damaged.")] };
+        Assert.Equal("wallet/ada cannot recover. The row is damaged.", CauseOf(lists));
     }
 
     [Fact]
@@ -153,10 +166,10 @@ public sealed class TransactionOverviewSpec
         [.. Enumerable.Range(1, 3).Select(n => new TransactionList($"akka.tcp://app@n{n}:{n}", n == 1 ? reports : []) { Node = $"n{n}" })];
 
     private static TransactionStatus Coordinator(string id, string node, string awaited, string state = "undecided") =>
-        new(new(id), CommitProtocol.PaxosCommit, $"coordinator {node}", state, TimeSpan.FromSeconds(1), awaited);
+        new(new(id), CommitProtocol.PaxosCommit, $"coordinator {node}", state, TimeSpan.FromSeconds(3), awaited);
 
     private static TransactionStatus AtWallet(string id, string state, string awaited = "the application") =>
-        new(new(id), CommitProtocol.PaxosCommit, WalletPath, state, TimeSpan.FromSeconds(1), awaited) { Participant = Wallet };
+        new(new(id), CommitProtocol.PaxosCommit, WalletPath, state, TimeSpan.FromSeconds(3), awaited) { Participant = Wallet };
 
     private static TransactionStatus AtInvoices(string id, string state, string awaited = "the application") =>
         AtWallet(id, state, awaited) with { Place = InvoicesPath, Participant = Invoices };
