@@ -63,6 +63,9 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     public bool IsPatient =>
         Request is not null && (IsInDoubt ? !HasRecovered && _unanswered == 0 : State == BranchState.Done && _repeats == 0);
 
+    /// <summary>Whether this incarnation has acknowledged the commit of an attempt once, so its forget is on its way.</summary>
+    public bool ExpectsForget => State == BranchState.Done && IsPatient && AskedAt != default;
+
     /// <summary>The participant's progress.</summary>
     public BranchState State { get; set; }
 

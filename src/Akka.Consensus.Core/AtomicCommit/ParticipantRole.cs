@@ -84,8 +84,7 @@ internal class ParticipantRole : IRole
         : _settings.BusyTickInterval;
 
     /// <summary>Whether it only waits for forgets. Then it needs a tick only after <see cref="CommitSettings.ForgetWait"/>.</summary>
-    /// <remarks>No forget is on its way for a recovered transaction, which this incarnation has not acknowledged.</remarks>
-    public bool IsSettled => Branches.All(b => b is { State: BranchState.Done, IsPatient: true } && b.AskedAt != default);
+    public bool IsSettled => Branches.All(b => b.ExpectsForget);
 
     /// <summary>Whether the participant has no record of a transaction, and cannot have dropped one for its age.</summary>
     public bool IsNew(Transaction transaction) => _table.BranchOf(transaction) is null && !MayHaveForgotten(transaction)
@@ -507,7 +506,7 @@ internal class ParticipantRole : IRole
             return;
 
         // A recovered commit is not put off again. An entity that passivates after each commit would never store any forget.
-        if (branch.IsPatient)
+        if (branch.ExpectsForget)
             _forgets.Add(now, id, effects);
         else
             Store(new BranchForgotten(id), effects);

@@ -118,6 +118,16 @@ public sealed class ExpirySpec
         Assert.Equal(New(10), Assert.Single(Start(Begin, _journal).Branches).Transaction);
     }
 
+    [Fact]
+    public void An_entity_that_is_started_for_a_forget_should_store_it_before_any_tick()
+    {
+        Commit(NewEntity(), first: 1, count: 1);
+
+        Receive(Start(Begin, _journal), Begin, new Forget(New(1).Id));
+
+        Assert.Empty(Start(Begin, _journal).Branches);
+    }
+
     private static ParticipantRole NewEntity() => new("a", Settings, isOneJournal: true);
 
     private static Transaction New(int serial) => new(new($"t{serial}"), serial, CommitProtocol.TwoPhase, Voter.Node, ["a"], [], serial);
