@@ -70,8 +70,11 @@ internal sealed class TransferLoad : IAsyncDisposable
         {
             if ((await Task.WhenAll(ExecuteAsync(committed), ExecuteAsync(committed))).Any(outcome => outcome is Committed))
                 _results.Enqueue((account, IdOf(committed++), TransferOutcomes.Committed));
-            if (committed > 0 && await ExecuteAsync(committed / 2) is Aborted or Forgotten)
-                _results.Enqueue((account, IdOf(committed / 2), TransferOutcomes.Aborted));
+
+            // An overload says nothing about earlier calls. It occurs when the nodes stall for the whole timeout.
+            var repeat = committed > 0 ? await ExecuteAsync(committed / 2) : null;
+            if (repeat is Aborted { Kind: not AbortKind.Overloaded } or Forgotten)
+                _results.Enqueue((account, IdOf(committed / 2), $"{repeat}"));
         }
 
         string IdOf(int number) => $"{account}/{number}";
