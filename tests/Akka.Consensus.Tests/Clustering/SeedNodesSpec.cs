@@ -52,8 +52,9 @@ public sealed class SeedNodesSpec : ClusteredHosts
         await StartAsync(hocon: hocon, options: new() { ContactPoints = [FirstAddress] });
         await StartAsync(hocon: hocon, options: new() { ContactPoints = [FirstAddress] });
 
+        var locks = ReplicatedLocks.Get(voter.System());
         List<string> seeds = [];
-        await UntilAsync(async () => (seeds = [.. (await ReplicatedLocks.Get(voter.System()).ListAsync()).Select(held => held.Name)
+        await UntilAsync(async () => (seeds = [.. (await locks.ListAsync(timeout: Patience)).Select(held => held.Name)
             .Where(name => name.StartsWith(ClusterLocks.SeedPrefix, StringComparison.Ordinal))]).Count == 2);
 
         Assert.NotEqual("0", Assert.Single(seeds.Select(name => name.Split('/')[^1]).Distinct()));
