@@ -33,6 +33,18 @@ public sealed class QuorumLogSpec
         Assert.Matches(line, _log.All.Last());
     }
 
+    [Theory]
+    [InlineData(false, "^ERROR The quorum is lost.* Start b, c")]
+    [InlineData(true, "^WARNING The quorum is lost.* expected")]
+    public void A_quorum_should_count_as_lost_even_if_its_leader_led_only_between_two_ticks(bool isBeingRemoved, string line)
+    {
+        _isBeingRemoved = isBeingRemoved;
+
+        Run("", (1, "", null), (60, "bc", null));
+
+        Assert.Matches(line, _log.All.Last());
+    }
+
     [Fact]
     public void A_start_and_an_election_should_not_be_logged()
     {

@@ -43,11 +43,7 @@ public sealed class AdviceSpec : IAsyncLifetime
         await StartAsync(hasLibrary ? new ConsensusOptions() : null);
         await UntilAsync(() => Cluster.Cluster.Get(last.System).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 3);
         await Voting.EachVoterVotesAsync(last.System);
-
-        // A quorum counts as lost only if a tick has seen it, and the next tick resets this flag.
-        var view = Consensus.Get(last.System).View;
-        view.LacksQuorum = true;
-        await UntilAsync(() => !view.LacksQuorum);
+        await last.UntilQuorumIsSeenAsync();
 
         await (crashes
             ? LocalGroup.AbortAsync(leaving.System)

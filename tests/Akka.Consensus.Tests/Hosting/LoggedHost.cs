@@ -47,6 +47,14 @@ internal sealed class LoggedHost : IAsyncDisposable
         return host;
     }
 
+    /// <summary>A quorum counts as lost only if a tick has seen it, and each tick sets the flag again.</summary>
+    public Task UntilQuorumIsSeenAsync()
+    {
+        var view = Consensus.Get(System).View;
+        view.LacksQuorum = true;
+        return UntilAsync(() => !view.LacksQuorum);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _host.StopAsync();

@@ -23,6 +23,7 @@ public sealed class OutageLogSpec : IDisposable
         {
             await Voting.EachVoterVotesAsync(survivor.System);
             _ = await ReplicatedLocks.Get(survivor.System).Get("orders").AcquireAsync(Patience);
+            await survivor.UntilQuorumIsSeenAsync();
         }
 
         await UntilLoggedAsync(other, "loses its quorum when this node stops");
@@ -31,7 +32,7 @@ public sealed class OutageLogSpec : IDisposable
     }
 
     private static Task UntilLoggedAsync(LoggedHost host, string pattern) =>
-        UntilAsync(() => host.Warnings.Any(line => Regex.IsMatch(line, pattern)));
+        UntilAsync(() => host.Warnings.Any(line => Regex.IsMatch(line, pattern)), () => string.Join('\n', host.Warnings));
 
     private Task<LoggedHost> StartAsync(int node) => LoggedHost.StartAsync(_port + node, _port, akka => akka
         .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend).WithConsensus(new ConsensusOptions

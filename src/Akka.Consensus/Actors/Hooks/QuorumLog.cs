@@ -38,6 +38,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     private readonly Episode _change = new();
     private TimeSpan? _startedAt;
     private TimeSpan? _lastQuorumAt;
+    private bool _hasHadQuorum;
     private bool _isStopJudged;
 
     private TimeSpan Timeout => settings.Limits.ElectionTimeout;
@@ -81,7 +82,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     /// <summary>The rolling restart that removes this library must lose the quorum.</summary>
     private async Task ReportLossAsync(QuorumView view, bool isError, string loss, string remedy)
     {
-        if (_lastQuorumAt is not null && await isBeingRemoved(view).ConfigureAwait(false))
+        if (_hasHadQuorum && await isBeingRemoved(view).ConfigureAwait(false))
             log.Warning("{0} This is expected while Akka.Consensus is being removed: finish the rolling restart. Otherwise see "
                 + "`akka-consensus status`.", loss);
         else if (isError)
@@ -126,11 +127,13 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
             _lastQuorumAt = now;
         }
 
+        // A leader can grant a lock and stop between two ticks. The responses of its majority count for longer.
         var hasMajority = view.Reachable >= view.Majority;
+        _hasHadQuorum |= hasMajority || view.Leader is not null;
         if (_noMajority.IsDue(now, view.Leader is null && (!hasMajority || _noMajority.IsReported), patience))
         {
             _ = ReportLossAsync(view, isError: true,
-                $"{(_lastQuorumAt is null ? "There is no quorum" : "The quorum is lost")}: this node reaches {view.Reachable} of "
+                $"{(_hasHadQuorum ? "The quorum is lost" : "There is no quorum")}: this node reaches {view.Reachable} of "
                 + $"{view.Voters.Length} voters, and needs {view.Majority}. It cannot grant locks or renew sessions.",
                 $"Start {string.Join(", ", view.Unreachable)}, or check the network.");
         }
