@@ -50,7 +50,7 @@ public sealed class BankSamplesSpec(ManualCluster cluster) : IClassFixture<Manua
 
         Assert.Equal([1, 2, 3], seats.Order());
         Assert.Equal(seats, repeats);
-        Assert.All(await Task.WhenAll(customers.Select(BalanceAsync)), balance => Assert.Equal(80, balance));
+        await Task.WhenAll(customers.Select(customer => UntilBalanceAsync(customer, 80)));
     }
 
     [Fact(DisplayName = "A reservation that is not confirmed should be refunded, also by a show that has restarted")]
@@ -58,7 +58,7 @@ public sealed class BankSamplesSpec(ManualCluster cluster) : IClassFixture<Manua
     {
         await Task.WhenAll(FundAsync("flo"), FundAsync("gus"));
         await ReserveAsync(0, "ballet", "flo", TimeSpan.Zero);
-        await UntilAsync(async () => await BalanceAsync("flo") == 100);
+        await UntilBalanceAsync("flo", 100);
         var shows = ActorRegistry.For(cluster.Hosts[0].System()).Get<Samples.Show>();
 
         await ReserveAsync(1, "ballet", "gus", TimeSpan.FromSeconds(3));
@@ -68,7 +68,7 @@ public sealed class BankSamplesSpec(ManualCluster cluster) : IClassFixture<Manua
                 : system.Provider.DefaultAddress == show.Path.Address)
             .Provider.ResolveActorRef(show.Path.ToStringWithoutAddress()).Tell(Kill.Instance);
 
-        await UntilAsync(async () => await BalanceAsync("gus") == 100);
+        await UntilBalanceAsync("gus", 100);
     }
 
     [Fact(DisplayName = "EF Core should return one invoice's number to each replica, and should not write under a stale token")]
@@ -78,8 +78,9 @@ public sealed class BankSamplesSpec(ManualCluster cluster) : IClassFixture<Manua
         var numbers = new List<int?>();
         foreach (var services in cluster.Hosts.Select(host => host.Services))
             numbers.Add(await Samples.BillAsync(Get<IAtomicCommit>(services), Get<ActorRegistry>(services), "bill", "hal"));
-        Assert.Equal(cluster.Execute("""SELECT "Id" FROM "Invoices" WHERE "Customer" = 'hal'"""), Assert.Single(numbers.Distinct()));
-        Assert.Equal(90, await BalanceAsync("hal"));
+        var number = Assert.NotNull(Assert.Single(numbers.Distinct()));
+        await UntilAsync(() => number.Equals(cluster.Execute("""SELECT "Id" FROM "Invoices" WHERE "Customer" = 'hal'""")));
+        await UntilBalanceAsync("hal", 90);
 
         var (guard, closing) = (new SqlFencingGuard(), ReplicatedLocks.Get(cluster.Hosts[0].System()).Get("closing"));
         await using (var connection = await cluster.ConnectAsync())
@@ -148,8 +149,12 @@ public sealed class BankSamplesSpec(ManualCluster cluster) : IClassFixture<Manua
     private Task<Committed> FundAsync(string customer) => ExecuteAsync(cluster.Hosts[0].System(),
         salary => salary.EnlistEntity(AccountsOf(cluster.Hosts[0].System()), customer, new Samples.Deposit(100)));
 
-    private Task<long> BalanceAsync(string customer) =>
-        AccountsOf(cluster.Hosts[0].System()).Ask<long>(new ShardingEnvelope(customer, "balance"), Patience);
+    // A caller can learn of a commit before each participant has applied it.
+    private Task UntilBalanceAsync(string customer, long expected)
+    {
+        var (accounts, query, balance) = (AccountsOf(cluster.Hosts[0].System()), new ShardingEnvelope(customer, "balance"), 0L);
+        return UntilAsync(async () => (balance = await accounts.Ask<long>(query, Patience)) == expected, () => $"{customer} has {balance}");
+    }
 
     private async Task<int> ReserveAsync(int node, string show, string customer, TimeSpan duration)
     {
