@@ -19,6 +19,8 @@ public abstract class ClusteredHosts : IAsyncLifetime
     /// <summary>Every host has this setting. Otherwise disposing of an aborted system waits for shutdown phases to time out.</summary>
     protected const string AbruptEnd = "akka.coordinated-shutdown.run-by-actor-system-terminate = off\n";
 
+    private const string OutlastsStalls = "consensus.client { session-ttl = 1m, request-timeout = 30s }";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
     private readonly List<IHost> _hosts = [];
     private readonly int _port = FreePorts.Take(5);
@@ -82,7 +84,7 @@ public abstract class ClusteredHosts : IAsyncLifetime
             var recorder = Props.Create<Recorder>(Warnings).WithDeploy(Deploy.Local);
             akka.WithActors((system, _) => system.EventStream.Subscribe<Warning>(system.ActorOf(recorder)))
                 .WithRemoting("127.0.0.1", port).WithClustering(new ClusterOptions { Roles = [role] })
-                .AddHocon("akka { loggers = [], stdout-loglevel = OFF, consensus.client.session-ttl = 1m }", HoconAddMode.Prepend)
+                .AddHocon($"akka {{ loggers = [], stdout-loglevel = OFF, {OutlastsStalls} }}", HoconAddMode.Prepend)
                 .AddHocon($"{AbruptEnd}akka.cluster.sharding.distributed-data.durable.keys = []\n{hocon}", HoconAddMode.Prepend)
                 .WithConsensus(options).WithConsensusClustering().WithConsensusHealthChecks();
             configure?.Invoke(akka);

@@ -16,7 +16,7 @@ namespace Akka.Consensus.Tests.Transactions;
 public sealed class DepartingCoordinatorSpec : ClusteredHosts
 {
     private const string Patient = AbruptEnd + """
-        akka.consensus.client { request-timeout = 30s, retry-interval = 5s }
+        akka.consensus.client.retry-interval = 5s
         akka.coordinated-shutdown.phases.cluster-leave.timeout = 30s
         """;
 

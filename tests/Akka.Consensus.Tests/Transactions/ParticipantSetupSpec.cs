@@ -20,7 +20,7 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
     [Fact]
     public async Task The_in_memory_journal_should_be_a_notice_in_the_status()
     {
-        await UseAsync("akka.consensus { transactions.stuck-after = 200ms, client.request-timeout = 30s }");
+        await UseAsync("akka.consensus.transactions.stuck-after = 200ms");
         await using var held = await ReplicatedLocks.Get(_system).Get("is it up").AcquireAsync(Patience);
         await ChangeAsync(Sum);
 

@@ -87,7 +87,6 @@ public sealed class StuckTransactionSpec : ClusteredHosts
 
     private async Task<(IHost Voter, IHost Member)> StartBothAsync(string hocon)
     {
-        hocon += "\nakka.consensus.client.request-timeout = 30s";
         var (voter, member) = (await StartAsync(hocon: hocon), await StartAsync(hocon: hocon));
         await UntilUpAsync(voter, member);
         await UntilAsync(async () => (await SummaryAsync(member)).IsHealthy);

@@ -16,8 +16,7 @@ public sealed class WrongSetupSpec : ClusteredHosts
     [Fact]
     public async Task Only_an_actor_that_cannot_vote_should_be_named_as_no_participant()
     {
-        const string Patient = AbruptEnd
-            + "akka.consensus { client.request-timeout = 30s, transactions { retry-interval = 5s, suspicion-timeout = 1m } }";
+        const string Patient = AbruptEnd + "akka.consensus.transactions { retry-interval = 5s, suspicion-timeout = 1m }";
         var host = await StartAsync(AddActors, Patient, role: "bank");
         var caller = await StartAsync(AddActors, Patient);
         await UntilUpAsync(host, caller);
