@@ -27,8 +27,7 @@ public sealed class StrayShardsSpec : ClusteredHosts
         var holder = await StartHardenedAsync();
         await UntilUpAsync(oldest, holder);
         var known = await AskAsync(holder, "second");
-        await StartUnallocatedAsync(holder, Stray);
-        var forgotten = await AskAsync(holder, Stray);
+        var forgotten = await StartForgottenAsync(holder, Stray);
 
         // The coordinator allocates no shard to a member that is still joining.
         var newest = await StartHardenedAsync();
@@ -92,8 +91,7 @@ public sealed class StrayShardsSpec : ClusteredHosts
     {
         var former = await StartAsync(AddRegion, NoRebalancing);
         var known = await AskAsync(former, "first");
-        await StartUnallocatedAsync(former, Stray);
-        var forgotten = await AskAsync(former, Stray);
+        var forgotten = await StartForgottenAsync(former, Stray);
         var locks = ReplicatedLocks.Get(former.System());
         var lease = (await locks.ListAsync()).Single(held => held.Name.EndsWith(Stray, StringComparison.Ordinal));
         await locks.ForceReleaseAsync(lease.Name, lease.Token, "test");
@@ -109,6 +107,14 @@ public sealed class StrayShardsSpec : ClusteredHosts
     }
 
     private static Task<IActorRef> AskAsync(IHost host, string entity) => Find<ShardRegion>(host).Ask<IActorRef>(entity, Patience);
+
+    /// <summary>Asks the shard itself. Its region would buffer the message during the start, and might ask for an allocation.</summary>
+    private static async Task<IActorRef> StartForgottenAsync(IHost host, string entity)
+    {
+        await StartUnallocatedAsync(host, entity);
+        var shard = ((ActorRefWithCell)Find<ShardRegion>(host)).GetSingleChild(Uri.EscapeDataString(entity));
+        return await shard.Ask<IActorRef>(entity, Patience);
+    }
 
     private static Task<object> StartUnallocatedAsync(IHost host, string shard)
     {
