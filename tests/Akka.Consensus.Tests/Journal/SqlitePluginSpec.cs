@@ -113,7 +113,13 @@ public sealed class SqlitePluginSpec(StoppedPluginVoter stopped) : PluginVoterSp
     public void A_database_that_was_set_back_should_stop_the_start()
     {
         Copy();
-        Execute($"DELETE FROM journal WHERE ordering = (SELECT max(ordering) FROM journal WHERE persistence_id = {Acceptor})");
+
+        // The plugin may store a last row after the voter has stopped. No vote depends on that row, and the mark does not cover it.
+        using (var mark = HighWaterMark.Open(Folder))
+        {
+            var marked = mark.Of("default-acceptor").Last.Number;
+            Execute($"DELETE FROM journal WHERE persistence_id = {Acceptor} AND sequence_number >= {marked}");
+        }
 
         Assert.Contains("'akka.persistence.journal.sql' is damaged", Refusal(() => Voter()), StringComparison.Ordinal);
     }
