@@ -188,7 +188,7 @@ internal class Autopilot(Roster roster, GroupSettings settings)
         if (stops.Count == 0)
             return false;
         var learners = present.With(MemberRole.Learner).Where(m => MayPromote(now, m.Id)).ToLookup(m => monitor.IsCaughtUp(now, m));
-        var isOneAwaited = learners[true].Count() < stops.Count && (learners[false].Any() || roster.Newcomers(now).Any());
+        var isOneAwaited = learners[true].Count() < stops.Count && (learners[false].Any() || roster.ExpectsNewcomer(present));
         return !monitor.HasLedFor(now, Times.Gather) || stops.Min() < (isOneAwaited ? Times.HandOverPatience : Times.Gather);
     }
 

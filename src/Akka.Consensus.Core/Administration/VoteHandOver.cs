@@ -42,7 +42,7 @@ internal sealed class VoteHandOver(LeaderRole leader, Roster roster)
     {
         var present = leader.Membership;
         var hasNoChoice = !present.IsChanging && present.Members.Length == present.Voters.Length
-            && present.Voters.Length <= VoterPolicy.FewestTolerant && !roster.Newcomers(now).Any();
+            && present.Voters.Length <= VoterPolicy.FewestTolerant && !roster.ExpectsNewcomer(present);
         var isLeaderless = now - (_lastLeaderAt ?? roster.StoppingSince) >= roster.Times.HandOverPatience;
         var isOverdue = now - roster.StoppingSince >= roster.Times.LongestHandOver;
         return _advice == Advice.Wait && (roster.Voters == 0 || hasNoChoice || isLeaderless || isOverdue) ? Advice.None : _advice;

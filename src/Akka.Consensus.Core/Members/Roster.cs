@@ -118,8 +118,10 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
     }
 
     /// <summary>The nodes that want to be added.</summary>
-    public IEnumerable<Greeting> Newcomers(TimeSpan now) =>
-        Recent(now).Where(g => g.Hello is { IsMember: false, IsStopping: false, Voters: > 0 });
+    public IEnumerable<Greeting> Newcomers(TimeSpan now) => Recent(now).Where(g => WantsToJoin(g.Hello));
+
+    /// <summary>Whether a node may yet be added. One whose greeting is late counts, because a node that stands by greets rarely.</summary>
+    public bool ExpectsNewcomer(Membership present) => _heard.Any(h => WantsToJoin(h.Value.Hello) && present.Find(h.Key) is null);
 
     /// <inheritdoc cref="Newcomer.Contacts"/>
     public List<NodeId> Contacts(TimeSpan now) => IsStandingBy ? _newcomer.Contacts(now) : [];
@@ -149,6 +151,8 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
         : IsStandingBy ? "The group has enough learners (akka.consensus.max-learners). This node is a client until it is needed."
         : _newcomer.HasMetTwoGroups ? "It reaches two groups, and joins the older one. To join a restored group, stop all old nodes."
         : bootstrap.DescribeWait(journal, Recent(now));
+
+    private static bool WantsToJoin(Hello hello) => hello is { IsMember: false, IsStopping: false, Voters: > 0 };
 
     private Hello Greet(TimeSpan now, VotingStatus status)
     {

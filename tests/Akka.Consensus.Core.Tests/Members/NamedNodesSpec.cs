@@ -43,6 +43,27 @@ public sealed class NamedNodesSpec
         Assert.Equal(waits, autopilot.AwaitsReplacement(new NodeId(node), isNew, present, [.. verdicts]));
     }
 
+    [Theory]
+    [InlineData(1.5, true)]
+    [InlineData(3.5, false)]
+    public void A_stopping_voter_should_wait_for_a_newcomer_whose_greeting_is_late(double silentSeconds, bool waits)
+    {
+        var (leader, present, self) = (new LeaderRoleOfThree(), ChangingGroup.At(Versions.Current), LeaderRoleOfThree.Members[0]);
+        var (roster, now) = (new Roster(self, new Bootstrap(self, voters: 3, Second), Second), leader.Now);
+        var status = new VotingStatus(IsAdmitted: true) { Membership = present };
+        leader.Receive(RoleAddress.Acceptor(self), status);
+        roster.Observe(status);
+        roster.Receive(now - (silentSeconds * Second), Self, new Hello(3, IsMember: false, Founder: null, IsReply: false), new Effects());
+        var handOver = new VoteHandOver(leader.Role, roster);
+
+        handOver.Begin(now - Second);
+        roster.Tick(now, leads: true, new Effects());
+
+        var monitor = new MemberMonitor(leader.Role, new GroupSettings(), electedAt: TimeSpan.Zero);
+        var advice = new Autopilot(roster, new GroupSettings()).AdviseStop(now, self, present, monitor);
+        Assert.Equal(waits ? (Advice.Wait, Advice.Wait) : (Advice.NoSuccessor, Advice.None), (advice, handOver.StateAt(now)));
+    }
+
     [Fact]
     public void The_later_of_two_restores_into_one_epoch_should_succeed_the_other()
     {
