@@ -32,28 +32,27 @@ public sealed class BankFailoverSpec(ITestOutputHelper output) : ConsensusSpec(o
     [Fact]
     public async Task No_committed_money_is_lost_with_a_node()
     {
-        await DepositAsync(Roles[0], ("ada", 100));
-        await DepositAsync(Roles[0], ("ada", -40), ("bob", 40));
-        RoleName host = Cluster.RoleOf((await AskAsync<ActorIdentity>(Roles[0], "ada", new Identify(1))).Subject);
+        await CommitAsync(Roles[0], ("ada", new Deposit(100)));
+        await CommitAsync(Roles[0], ("ada", new Deposit(-40)), ("bob", new Deposit(40)));
+        ActorIdentity ada = await Accounts(Roles[0]).Ask<ActorIdentity>(new ShardingEnvelope("ada", new Identify(1)), Timeout);
+        RoleName host = Cluster.RoleOf(ada.Subject);
         RoleName survivor = Roles.First(role => role != host);
 
         await Conductor.ExitAsync(host);
 
-        await DepositAsync(survivor, ("ada", -10), ("bob", 10));        // waits until the accounts have moved
-        Assert.Equal(50, await AskAsync<long>(survivor, "ada", "balance"));
-        Assert.Equal(50, await AskAsync<long>(survivor, "bob", "balance"));
+        await CommitAsync(survivor, ("ada", new Deposit(-10)), ("bob", new Deposit(10)));       // waits until the accounts have moved
+        Committed read = await CommitAsync(survivor, ("ada", new GetBalance()), ("bob", new GetBalance()));
+        Assert.Equal(50, read.ResultOf<Balance>("ada").Amount);
+        Assert.Equal(50, read.ResultOf<Balance>("bob").Amount);
     }
 
-    private async Task DepositAsync(RoleName node, params (string Account, long Amount)[] deposits)
+    private async Task<Committed> CommitAsync(RoleName node, params (string Account, object Operation)[] operations)
     {
         IAtomicTransaction transaction = AtomicCommit.Get(Cluster[node].System).Begin();
-        foreach (var (account, amount) in deposits)
-            transaction.EnlistEntity(Accounts(node), account, new Deposit(amount));
-        Assert.IsType<Committed>(await transaction.ExecuteAsync(Timeout));
+        foreach (var (account, operation) in operations)
+            transaction.EnlistEntity(Accounts(node), account, operation);
+        return Assert.IsType<Committed>(await transaction.ExecuteAsync(Timeout));
     }
-
-    private Task<T> AskAsync<T>(RoleName node, string account, object message) =>
-        Accounts(node).Ask<T>(new ShardingEnvelope(account, message), Timeout);
 
     private IActorRef Accounts(RoleName node) => ActorRegistry.For(Cluster[node].System).Get<Account>();
 }
