@@ -21,8 +21,8 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         var decision = Begin("nobody", CommitProtocol.TwoPhase, () => Task.CompletedTask);
 
         Assert.Equal(Decision.Commit, await decision);
+        await UntilAsync(() => cluster.IsPostedAsync("nobody"));
         await cluster.UntilNothingIsOpenAsync();
-        Assert.True(await cluster.IsPostedAsync("nobody"));
     }
 
     [Fact(DisplayName = "2PC should block yes voters when the coordinator fails before it has all votes, and abort after its restart")]

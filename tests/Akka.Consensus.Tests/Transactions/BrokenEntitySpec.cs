@@ -126,8 +126,8 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
 
         // An entity that still owed an acknowledgement would be started again by its voter.
         await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
-        await bob.GracefulStop(Patience);
         _brokenPart = part;
+        await bob.GracefulStop(Patience);
     }
 
     private IAtomicTransaction Begin(string id, params string[] entities)

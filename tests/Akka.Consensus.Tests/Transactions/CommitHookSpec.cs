@@ -20,13 +20,15 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
         await RunAsync("order.1", till, 1);
         await RunAsync(longId, till, 2);
         await generated.ExecuteAsync(Patience);
+        await UntilFreeAsync(till);
         await node.Begin(new() { Id = "once.0123456789abcdef" }, (till, new Move("ada", 8))).CommitAsync(Patience);
         await RunAsync("read", till, 0);
+        await UntilFreeAsync(till);
         var aborted = node.Begin(new(), (till, new Move("ada", 100)), (gate, "any")).ExecuteAsync(Patience);
         await UntilAsync(() => till.Ask<bool>("is held", Patience));
         gate.Tell(Vote.No);
         Assert.IsType<Aborted>(await aborted);
-        await UntilAsync(async () => !await till.Ask<bool>("is held", Patience));
+        await UntilFreeAsync(till);
         await till.Ask<long>(new Move("ada", 16), Patience);
         await node.CrashAsync(till);
 
@@ -59,11 +61,14 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
         var till = Start("failing", throws: true);
 
         Assert.IsType<Committed>(await RunAsync("order", till, 1));
+        await UntilFreeAsync(till);
         Assert.Equal(3, await till.Ask<long>(new Move("ada", 2), Patience));
 
         Assert.All(await errors.WaitAsync(Patience), error => Assert.Contains("a mistake", error, StringComparison.Ordinal));
         Assert.Equal(["recovered 0", "order: 1, 1", ": 2, 3"], _calls);
     }
+
+    private static Task UntilFreeAsync(IActorRef till) => UntilAsync(async () => !await till.Ask<bool>("is held", Patience));
 
     private Task<TransactionOutcome> RunAsync(string id, IActorRef till, long amount) =>
         node.Begin(new() { Id = id }, (till, new Move("ada", amount))).ExecuteAsync(Patience);

@@ -22,7 +22,7 @@ public sealed class ExecuteSpec(TransactionNode node) : IClassFixture<Transactio
             (i % 2 == 0 ? Transfer(options, a, b, i % 3) : Transfer(options, b, a, i % 3)).ExecuteAsync(Patience))));
 
         Assert.All(outcomes, outcome => Assert.Equal(200, BalancesIn(outcome).Sum()));
-        Assert.Equal(100, await BalanceAsync(a));
+        Assert.Equal([100, 100], BalancesIn(await Transfer(options, a, b, 0).ExecuteAsync(Patience)));
     }
 
     [Theory(DisplayName = "A request should take effect once and return its first results, when repeated at once and after snapshots")]

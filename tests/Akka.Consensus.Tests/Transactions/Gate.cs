@@ -4,7 +4,7 @@ using Akka.Consensus.Transactions;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>A participant that votes only when the test sends it a vote, so the transaction stays undecided until then.</summary>
-internal sealed class Gate(string name) : ParticipantActor
+internal class Gate(string name) : ParticipantActor
 {
     private TransactionId? _asked;
     private Vote? _told;

@@ -32,9 +32,13 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     {
         (_server, _database) = (server, server.CreateDatabase());
         _source = NpgsqlDataSource.Create(server.ConnectionTo(_database));
+
+        // A sequence would skip the number of an attempt that was rolled back.
         server.Execute(_database, """
             CREATE TABLE customers (name TEXT PRIMARY KEY); INSERT INTO customers VALUES ('ada');
-            CREATE TABLE invoices (number BIGSERIAL PRIMARY KEY, customer TEXT NOT NULL)
+            CREATE TABLE counter (n BIGINT); INSERT INTO counter VALUES (0);
+            CREATE FUNCTION next_number() RETURNS BIGINT AS 'UPDATE counter SET n = n + 1 RETURNING n' LANGUAGE SQL;
+            CREATE TABLE invoices (number BIGINT PRIMARY KEY DEFAULT next_number(), customer TEXT NOT NULL)
             """);
     }
 
@@ -143,6 +147,7 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         var disposed = new ConcurrentQueue<object>();
         using var host = TestHost.Create(
             akka => akka.WithConsensusForDevelopment().WithJsonSerializer<Samples.IShopData>(7002).WithHardenedSerialization()
+                .AddHocon("akka.consensus.transactions { retry-interval = 2s, suspicion-timeout = 8s }", HoconAddMode.Prepend)
                 .WithPostgresParticipant<Scripted>("invoices"),
             services => services.AddSingleton<DbDataSource>(_source).AddSingleton(disposed).AddScoped<Scoped>());
         await host.StartAsync();

@@ -69,7 +69,7 @@ public sealed class MovableParticipantSpec(Postgres.PostgresServer server) : Clu
         await BalanceAsync(Find<Samples.Account>(first), Id);
         var second = await StartBankAsync();
         await UntilUpAsync(voter, first, second);
-        var gate = second.System().ActorOf(Props.Create<Gate>("moves"));
+        var gate = second.System().ActorOf(Props.Create<PatientGate>("moves"));
         var transaction = AtomicCommit.Get(second.System()).Begin(new() { Protocol = protocol });
         transaction.EnlistEntity(Find<Samples.Account>(second), Id, new Samples.Deposit(1));
         transaction.EnlistSingleton("fees", new Samples.Deposit(2));
@@ -90,5 +90,11 @@ public sealed class MovableParticipantSpec(Postgres.PostgresServer server) : Clu
             .WithSingleton<Runner>("fees", AccountOf("fees"), new ClusterSingletonOptions { Role = "bank" })
             .WithShardRegion<Samples.Account>("bank account", AccountOf, ByText,
                 new ShardOptions { StateStoreMode = StateStoreMode.DData, Role = "bank" }), hocon, role: "bank");
+    }
+
+    /// <summary>A participant aborts if another asks it for the decision before it has voted, which a slow move can cause.</summary>
+    private sealed class PatientGate(string name) : Gate(name)
+    {
+        private protected override bool Ignores(Core.IMessage message) => message is NeedDecision;
     }
 }

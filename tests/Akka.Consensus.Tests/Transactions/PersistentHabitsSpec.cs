@@ -118,20 +118,18 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     public async Task Timers_that_the_application_declares_and_cancels_should_not_be_those_of_transactions()
     {
         Actor = System.ActorOf(Props.Create<WithTimers>(Id), Id);
-        var before = InDoubt();
         var decide = await PrepareAsync("a", 40);
 
         // Only a tick lists the transaction.
         await UntilAsync(() =>
         {
             Run((entity, _) => ((IWithTimers)entity).Timers.CancelAll());
-            return InDoubt() > before;
+            return ActiveTransactions.Get(System).List()
+                .Any(t => t.State == "in doubt" && t.Place.EndsWith($"/{Id}", StringComparison.Ordinal));
         });
 
         await decide(Vote.Yes);
         Assert.Equal(40, await BalanceAsync());
-
-        int InDoubt() => ActiveTransactions.Get(System).List().Count(t => t.State == "in doubt");
     }
 
     [Fact]

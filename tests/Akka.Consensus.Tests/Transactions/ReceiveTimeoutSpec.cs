@@ -70,6 +70,9 @@ public sealed class ReceiveTimeoutSpec : IAsyncLifetime
 
         protected override void Finish(TransactionId id, object operation, Decision decision)
         {
+            // After a slow start, the next attempt waits for the end of the aborted one.
+            if (decision == Decision.Abort)
+                Finished(id);
         }
 
         protected override void OnMessage(object message) => Unhandled(message);
