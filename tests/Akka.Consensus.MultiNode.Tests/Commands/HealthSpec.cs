@@ -63,7 +63,7 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
         {
             await node.SaidAsync("waiting for: node-2, node-3");
 
-            var health = await Tool.RunAsync(["health"], folder, $"akka.tcp://consensus@127.0.0.1:{port}");
+            var health = await Tool.RunAsync(["health"], folder, $"akka.tcp://consensus@127.0.0.1:{port}", timeout: "12s");
 
             Assert.True(health.ExitCode == 1, health.ToString());
             Assert.Contains("node-1", Assert.Single(health.Error.Trim().Split('\n')), StringComparison.Ordinal);

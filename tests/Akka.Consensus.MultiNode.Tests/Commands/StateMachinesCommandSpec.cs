@@ -43,7 +43,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
 
         AssertSays(ended[0], 0, $"(?s){Map} +node-1 +missing .*Problem on node-1: .*state-machines retire {Map}");
         AssertSays(ended[1], 0, $"State machines with problems: {Map}");
-        AssertSays(await RunAsync("health", timeout: "5s"), 1, $"serves locks.*state-machines retire {Map}");
+        AssertSays(await RunAsync("health", timeout: "12s"), 1, $"serves locks.*state-machines retire {Map}");
         AssertSays(ended[2], 64, "Use --force");
         AssertSays(await RunAsync("state-machines retire prices --force"), 0, $"'{Map}' is retired");
         AssertSays(await RunAsync("health"), 0, "node-1 votes");

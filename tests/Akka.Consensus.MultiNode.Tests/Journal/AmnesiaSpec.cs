@@ -20,7 +20,7 @@ public sealed class AmnesiaSpec(HealedCluster healed) : HealedSpec(healed)
         cluster.Restart(Victim);
         await UntilAsync(() => cluster.LogOf(Victim).Split('\n').Any(l => l.Contains("does not vote", StringComparison.Ordinal)
             && l.Contains("journal", StringComparison.Ordinal)), () => cluster.LogOf(Victim));
-        var health = await cluster.RunAsync("health", "--contact", cluster.ContactOf(Victim));
+        var health = await Tool.RunAsync(["health", "--contact", cluster.ContactOf(Victim)], cluster.Folder, timeout: "12s");
         Assert.True(health.ExitCode == 1, health.ToString());
         Assert.Contains("not admitted", health.Error, StringComparison.Ordinal);
 

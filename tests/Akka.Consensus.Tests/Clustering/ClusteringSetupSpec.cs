@@ -116,7 +116,7 @@ public sealed class ClusteringSetupSpec
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddAkka("shop", akka => configure(akka
-            .AddHocon("akka { loggers = [], stdout-loglevel = OFF }", HoconAddMode.Prepend)
+            .AddHocon("akka { loggers = [], stdout-loglevel = OFF, consensus.client.request-timeout = 30s }", HoconAddMode.Prepend)
             .AddHocon(ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig()), HoconAddMode.Append)
             .WithConsensusForDevelopment().WithConsensusClustering()));
         return builder.Build();

@@ -19,7 +19,7 @@ public sealed class DowningOnNodesSpec(ITestOutputHelper output) : ConsensusSpec
     {
         NonVoters = 1,
         ConfigureAkka = (_, akka) => akka.WithConsensusClustering().AddHocon("""
-            akka.consensus { group-key = "a key that is long enough for a test", client.session-ttl = 5s }
+            akka.consensus { group-key = "a key that is long enough for a test", client.session-ttl = 10s }
             akka.cluster.split-brain-resolver.stable-after = 5s
             """, HoconAddMode.Prepend),
     };

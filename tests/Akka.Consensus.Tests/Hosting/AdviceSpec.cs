@@ -38,8 +38,10 @@ public sealed class AdviceSpec : IAsyncLifetime
     [InlineData(false, true, "Start b, or check the network")]
     public async Task A_lost_quorum_should_be_expected_only_in_a_roll_without_the_library(bool hasLibrary, bool crashes, string advice)
     {
-        var last = await StartAsync(Voter("a", "b"));
-        var leaving = await StartAsync(Voter("b", "a"));
+        // The third member has two election timeouts to say that it lacks the library.
+        const string Patient = "akka.consensus.election-timeout = 3s";
+        var last = await StartAsync(Voter("a", "b"), Patient);
+        var leaving = await StartAsync(Voter("b", "a"), Patient);
         await StartAsync(hasLibrary ? new ConsensusOptions() : null);
         await UntilAsync(() => Cluster.Cluster.Get(last.System).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 3);
         await Voting.EachVoterVotesAsync(last.System);

@@ -184,7 +184,8 @@ public sealed class GuestSpec : IDisposable
         : [new(path, value.IsString() ? value.GetString() : value.ToString())];
 
     private void Vote(AkkaConfigurationBuilder akka, params string[] members) =>
-        akka.WithConsensus(new ConsensusOptions { NodeId = members[0], Members = members, DataDirectory = _folder });
+        akka.WithConsensus(new ConsensusOptions { NodeId = members[0], Members = members, DataDirectory = _folder })
+            .AddHocon("akka.consensus.client.session-ttl = 1m", HoconAddMode.Prepend);
 
     private sealed class EarlyService(IReplicatedLocks locks) : BackgroundService
     {

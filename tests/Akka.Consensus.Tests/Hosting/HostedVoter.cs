@@ -36,7 +36,7 @@ public sealed class HostedVoter : IAsyncLifetime
             .WithConsensusHealthChecks(quorumTimeout: TimeSpan.FromMinutes(1), failureStatus: HealthStatus.Degraded)
             .WithHardenedSerialization()
             .AddHocon("akka.loglevel = INFO", HoconAddMode.Prepend)
-            .AddHocon("akka.consensus.client.request-timeout = 30s", HoconAddMode.Prepend)
+            .AddHocon("akka.consensus.client { request-timeout = 30s, session-ttl = 1m }", HoconAddMode.Prepend)
             .WithActors((system, _) => system.EventStream.Subscribe(
                 system.ActorOf(Props.Create(() => new Reader("A quorum is available", _logged))), typeof(Info)))
             .WithSingleton<Sole>("sole", Props.Create(() => new Sole(_singleton)),

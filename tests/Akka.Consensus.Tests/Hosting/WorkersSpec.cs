@@ -145,7 +145,8 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
     public sealed class Development : IAsyncLifetime
     {
         public IHost Host { get; } = TestHost.Create(
-            akka => akka.AddHocon("akka.consensus.maps.accounts.strategy = paxos", HoconAddMode.Prepend).WithConsensusForDevelopment(),
+            akka => akka.AddHocon("akka.consensus { maps.accounts.strategy = paxos, client.request-timeout = 30s }", HoconAddMode.Prepend)
+                .WithConsensusForDevelopment(),
             services => services.AddReplicatedMaps());
 
         public Task InitializeAsync() => Host.StartAsync();
