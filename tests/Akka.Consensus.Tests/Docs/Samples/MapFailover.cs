@@ -11,7 +11,7 @@ internal static partial class Samples
         // sample begin
         IReplicatedMap stock = ReplicatedMaps.Get(system).Get("stock");
 
-        IReadOnlyList<MapCopy> copies = await stock.ListCopiesAsync(TimeSpan.FromSeconds(5), cancellationToken);     // slower ones are silent
+        IReadOnlyList<MapCopy> copies = await stock.ListCopiesAsync(TimeSpan.FromSeconds(5), cancellationToken);
         MapCopy latest = copies.Where(c => !c.IsSilent).MaxBy(c => c.Position)!;
         await stock.PromoteAsync(latest.Node, cancellationToken: cancellationToken);
 
