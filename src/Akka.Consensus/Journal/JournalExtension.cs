@@ -23,6 +23,8 @@ internal sealed class JournalExtension : IExtension
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ExtendedActorSystem _system;
     private readonly string _directory;
+    private readonly Lock _gate = new();
+    private bool _isClosing;
 
     private JournalExtension(ExtendedActorSystem system, IJournalStore store, string directory)
     {
@@ -64,6 +66,15 @@ internal sealed class JournalExtension : IExtension
     /// <exception cref="JournalException">The journal cannot be used. Later calls throw the same exception.</exception>
     public static JournalExtension Get(ActorSystem system) => SystemExtension<JournalExtension>.Of(system, Open);
 
+    /// <summary>Opens another file in the data directory, for a thread that may outlive the ActorSystem.</summary>
+    /// <returns>Null if the journal is closed, because the directory may have been deleted, or may belong to another process.</returns>
+    public T? OpenFile<T>(Func<T> open)
+        where T : class
+    {
+        lock (_gate)
+            return _isClosing ? null : open();
+    }
+
     private static JournalExtension Open(ExtendedActorSystem system)
     {
         var settings = JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
@@ -98,6 +109,8 @@ internal sealed class JournalExtension : IExtension
 
     private void Close()
     {
+        lock (_gate)
+            _isClosing = true;
         try
         {
             Journal.Thread.Close();

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Files;
+using Akka.Consensus.Journal;
 using Microsoft.Win32.SafeHandles;
 
 namespace Akka.Consensus;
@@ -53,11 +54,14 @@ internal sealed class CrashMark : IDisposable
     }
 
     /// <summary>Opens the mark of a state machine in a voter's data directory, until the ActorSystem ends.</summary>
-    public static CrashMark Open(ActorSystem system, string dataDirectory, string name, Guid build)
+    /// <returns>Null if the voter has already closed its journal.</returns>
+    public static CrashMark? Open(ActorSystem system, string dataDirectory, string name, Guid build)
     {
         var id = Fingerprint.Empty;
         id.Add(name);
-        var mark = Open(Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}"), build, ReadBoot());
+        var path = Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}");
+        if (JournalExtension.Get(system).OpenFile(() => Open(path, build, ReadBoot())) is not { } mark)
+            return null;
         if (mark.Found is { } call)
         {
             system.ConsensusLog().Warning("The previous process of this node exited while the state machine '{0}' was {1}.", name,

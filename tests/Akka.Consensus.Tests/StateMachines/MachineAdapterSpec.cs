@@ -113,6 +113,17 @@ public sealed class MachineAdapterSpec : IDisposable
         Assert.Null(next.Found);
     }
 
+    [Fact(DisplayName = "A state machine that is created after the end of its node should leave the data directory alone")]
+    public async Task A_late_machine_should_create_no_mark()
+    {
+        var voter = new Journal.SoleVoter(_folder);
+        await voter.DisposeAsync();
+
+        CrashMark.Open(voter.System, _folder, "late", Build)?.Dispose();
+
+        Assert.Empty(Directory.GetFiles(_folder, "applying-*"));
+    }
+
     /// <summary>Leaves the file as a process does that ends during a command.</summary>
     /// <returns>What that process found at its start.</returns>
     private long? Crash(long command)
