@@ -57,12 +57,14 @@ internal static class JoinRule
     public static bool Confirms(Affiliation own, MemberResponse member) => member.Affiliation is { Stage: JoinStage.Confirmed } theirs
         && own.FindConflict(theirs) is null && (own.FollowsCluster || (own.Group is not null && own.Group == theirs.Group));
 
-    /// <summary>Why this response counts against the process; null if it does not.</summary>
-    public static string? FindObjection(Affiliation own, MemberResponse member) =>
-        member.Affiliation is { Stage: JoinStage.Confirmed } theirs ? own.FindConflict(theirs) : null;
+    /// <summary>Whether this response does not count against the process. One that does not know its group yet cannot tell.</summary>
+    public static bool IsUndisputed(Affiliation own, MemberResponse member) => own.Group is not null && FindObjection(own, member) is null;
 
     /// <summary>Whether only the registry can tell where a member belongs.</summary>
     public static bool IsUnaffiliated(MemberResponse member) => member is { HasResponded: true, Affiliation: null };
+
+    private static string? FindObjection(Affiliation own, MemberResponse member) =>
+        member.Affiliation is { Stage: JoinStage.Confirmed } theirs ? own.FindConflict(theirs) : null;
 
     private static string PlaceOf(MemberResponse member) => ClusterLocks.AddressOf(member.Id).Split('@')[^1];
 }

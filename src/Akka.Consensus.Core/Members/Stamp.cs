@@ -16,6 +16,9 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>Whether the sender has joined a restored group, rather than being the node that an operator restored.</summary>
     public bool IsAdopted { get; init; }
 
+    /// <summary>Whether the sender is a restored node that cannot rule out that it is in the Akka cluster of its original.</summary>
+    public bool IsProvisional { get; init; }
+
     /// <summary>Stands for the stamp of version 1, which sends none. Clients and participants need no stamp.</summary>
     public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
 
@@ -30,6 +33,12 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>Whether this stamp's group is a later restore of another's lineage. Format 2 has no lineage to compare.</summary>
     public bool Succeeds(Stamp other) => (Epoch, RestoredAt).CompareTo((other.Epoch, other.RestoredAt)) > 0
         && (Lineage == other.Lineage || Lineage == 0 || other.Lineage == 0);
+
+    /// <summary>Whether a member of a cluster ignores an answer. It could never return from a restored group to its own.</summary>
+    /// <param name="own">The stamp of the member's group.</param>
+    /// <param name="silence">How long that group has not answered. If it is lost, the member follows the restored one.</param>
+    public bool IsPrematureFor(Stamp? own, TimeSpan silence) =>
+        IsProvisional && own?.Group is { } group && group != Group && silence < TimeSpan.FromSeconds(30);
 
     /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
     public string? FindRefusal(Stamp sender, RoleAddress from)

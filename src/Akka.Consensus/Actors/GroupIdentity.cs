@@ -36,14 +36,19 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
     /// <summary>Whether it is still being checked that this node's Akka cluster uses its group.</summary>
     public bool IsClusterUnconfirmed { private get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether that check has met a member of another group.</summary>
-    public bool IsClusterDisputed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    /// <summary>Whether that check has asked all members, and has met none of another group.</summary>
+    public bool IsClusterUndisputed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>False while a restored node may be in its original's cluster. One response would make a client abandon that.</summary>
     public bool MayServeMembers => !(IsClusterUnconfirmed && WasRestoredHere);
 
     /// <summary>The stamp of this node's messages; null until its journal is read, and in a process that is only a client.</summary>
     public Stamp? Stamp => _stamp;
+
+    /// <summary>The same for clients. A member may send to this node before this node knows it as a member, or after it has left.</summary>
+    public Stamp? StampForClients => MayServeMembers || IsClusterUndisputed || _stamp is not { } own
+        ? _stamp
+        : own with { IsProvisional = true };
 
     /// <summary>The members of other groups that this node has met.</summary>
     public ForeignMembers Foreign { get; } = new();

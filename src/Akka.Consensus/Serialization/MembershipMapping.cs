@@ -118,6 +118,7 @@ internal static class MembershipMapping
             Lineage = (ulong)stamp.Lineage,
             RestoredAt = stamp.RestoredAt,
             IsAdopted = stamp.IsAdopted,
+            IsProvisional = stamp.IsProvisional,
         };
         if (stamp.Group is { } group)
             proto.Group = (ulong)group;
@@ -129,6 +130,7 @@ internal static class MembershipMapping
         Lineage = (long)from.Lineage,
         RestoredAt = from.RestoredAt,
         IsAdopted = from.IsAdopted,
+        IsProvisional = from.IsProvisional,
     };
 
     public static Proto.FetchVotes ToProto(FetchVotes fetch) => new() { Configuration = fetch.Configuration, After = fetch.After };

@@ -41,6 +41,14 @@ public sealed class JoinRuleSpec
     public void A_new_member_should_follow_the_confirmed_ones(string self, string others, string verdict) =>
         Assert.Equal(verdict, JoinRule.Judge(Kinds[self], Responses(others), ["registered"]).GetType().Name);
 
+    [Theory]
+    [InlineData("restored", "web", true)]
+    [InlineData("restored", "starting", true)]
+    [InlineData("restored", "own", false)]
+    [InlineData("starting", "own", false)]
+    public void Only_a_member_that_knows_its_group_should_be_undisputed(string self, string other, bool isUndisputed) =>
+        Assert.Equal(isUndisputed, JoinRule.IsUndisputed(Kinds[self], Responses(other)[0]));
+
     [Fact]
     public void A_new_member_should_not_leave_while_the_log_may_show_that_the_cluster_is_its_own() =>
         Assert.IsType<JoinVerdict.Wait>(JoinRule.Judge(Own, Responses("registered restored"), registered: null));

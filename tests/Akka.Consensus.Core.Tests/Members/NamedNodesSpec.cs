@@ -74,6 +74,20 @@ public sealed class NamedNodesSpec
         Assert.False((second with { Lineage = 8 }).Succeeds(first));
     }
 
+    [Theory]
+    [InlineData(1L, 29, true)]
+    [InlineData(1L, 30, false)]
+    [InlineData(2L, 0, false)]
+    [InlineData(null, 0, false)]
+    public void A_provisional_answer_should_be_ignored_only_while_another_group_answers(long? known, int silentSeconds, bool isIgnored)
+    {
+        var restored = new Stamp(Group: 2, Epoch: 1, Versions.Current, Versions.Current);
+        var (own, silence) = (restored with { Group = known }, silentSeconds * Second);
+
+        Assert.Equal(isIgnored, (restored with { IsProvisional = true }).IsPrematureFor(own, silence));
+        Assert.False(restored.IsPrematureFor(own, silence));
+    }
+
     [Fact]
     public void Names_should_be_ordered_by_their_numbers() =>
         Assert.True(NodeName.Order.Compare(Self, NodeName.Incarnation("pod-10", 0)) < 0);

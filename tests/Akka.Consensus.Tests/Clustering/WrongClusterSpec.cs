@@ -51,6 +51,24 @@ public sealed class WrongClusterSpec : ClusteredHosts
     }
 
     [Fact]
+    public async Task A_restored_node_should_not_respond_to_a_member_before_it_has_asked_the_others()
+    {
+        var (original, client) = (await StartAsync(), await StartAsync());
+        await UntilUpAsync(original, client);
+        var restored = await StartAsync(options: await RestoreAsync(original, isDrill: false));
+        var gateway = new NodeGateway(client.System(), ClusterOf(restored).SelfAddress);
+        await UntilAsync(async () => await gateway.TryGetStatusAsync(TimeSpan.FromSeconds(1), default) is not null);
+        ((IInternalActorRef)await original.System().ActorSelection($"/system/{AffiliationActor.Name}").ResolveOne(Patience)).Suspend();
+        ClusterOf(restored).Join(ClusterOf(client).SelfAddress);
+        await UntilAsync(() => ClusterOf(restored).State.Members.Count == 3);
+
+        var status = await gateway.TryGetStatusAsync(TimeSpan.FromSeconds(1), default);
+
+        // After a stall, the check may have given up on the original.
+        Assert.True(status is null || Consensus.Get(restored.System()).Peers.Identity.IsClusterUndisputed);
+    }
+
+    [Fact]
     public async Task A_restored_node_that_is_leaving_should_not_respond_to_a_member_through_its_gateway()
     {
         var (original, client) = (await StartAsync(), await StartAsync());
@@ -69,6 +87,30 @@ public sealed class WrongClusterSpec : ClusteredHosts
         await ((Task)locks.GetStatusAsync(id, TimeSpan.FromSeconds(3), default))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         mayStop.SetResult(Done.Instance);
+
+        Assert.Equal(0, ClientTransports.Get(client.System()).Transport.Epoch);
+    }
+
+    [Fact]
+    public async Task A_member_should_not_follow_a_restored_node_that_does_not_know_it_as_one()
+    {
+        var (original, client) = (await StartAsync(), await StartAsync());
+        await LeaseGate.Of(client.System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
+        var options = await RestoreAsync(original, isDrill: false);
+        using var restored = TestHost.Create(akka => akka.AddHocon($"{AbruptEnd}akka.stdout-loglevel = OFF", HoconAddMode.Prepend)
+            .WithRemoting("127.0.0.1", NextPort).WithClustering().WithConsensus(options).WithConsensusLease());
+        await restored.StartAsync();
+        await UntilAsync(() => !Consensus.Get(restored.System()).Peers.Identity.MayServeMembers);
+        var (id, address) = (Consensus.Get(restored.System()).Settings.NodeId, ClusterOf(restored).SelfAddress);
+        var gateway = new NodeGateway(client.System(), address);
+        await UntilAsync(async () => await gateway.TryGetStatusAsync(TimeSpan.FromSeconds(1), default) is not null);
+
+        // A member learns of a joining node before that node learns of the members, and still knows it when it has left.
+        Consensus.Get(client.System()).Peers.Add(id, address);
+        var locks = client.System().WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
+        await ((Task)locks.GetStatusAsync(id, TimeSpan.FromSeconds(3), default))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await LocalGroup.AbortAsync(restored.System());
 
         Assert.Equal(0, ClientTransports.Get(client.System()).Transport.Epoch);
     }

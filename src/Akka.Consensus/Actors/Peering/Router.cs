@@ -68,10 +68,10 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         peers.Senders.OriginOf(packet, sender, new RoleAddress(Role.Client, "")) is Origin.OwnNode or Origin.ItsVoter;
 
     /// <summary>
-    /// Whether the gateway may serve a client. Unlike the roles, it serves the members of an unconfirmed cluster until one is found to be
+    /// Whether the gateway may serve a client. Unlike the roles, it serves the members of an unconfirmed cluster if none was found to be
     /// foreign: an older member may need a response to finish its own check, for which this node waits.
     /// </summary>
-    public bool MayRelayFor(IActorRef client) => !peers.Identity.IsClusterDisputed || MayServe(client);
+    public bool MayRelayFor(IActorRef client) => peers.Identity.IsClusterUndisputed || MayServe(client);
 
     /// <summary>Remembers the client that sent a message, so that it can be answered.</summary>
     public void Learn(Packet packet, IActorRef sender)
@@ -86,7 +86,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// <summary>Sends a message from a core of this node. A forwarded client message keeps the client as its sender.</summary>
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
     {
-        var stamp = peers.Identity.Stamp;
+        var stamp = to.Role == Role.Client ? peers.Identity.StampForClients : peers.Identity.Stamp;
         if ((message is SessionAnswers && IsLeftToLeader(to)) || !(IsOwn(to) || (MaySend && stamp is not null)))
             return;
         var sender = message is ClientMessage passedOn && _clients.TryGetValue(passedOn.Client.Value, out var client)

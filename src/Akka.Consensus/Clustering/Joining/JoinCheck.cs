@@ -157,16 +157,17 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
         if (members.FirstOrDefault(member => member.UniqueAddress == address) is not { } self)
             return new JoinVerdict.Wait("This node was removed from the cluster.");
         var others = members.Where(m => m.UniqueAddress != address && m.Status != Cluster.MemberStatus.Down);
-        var responses = new List<MemberResponse>();
+        var (responses, identity) = (new List<MemberResponse>(), Consensus.Get(system).Peers.Identity);
         await foreach (var asked in Task.WhenEach(others.Select(AskAsync)).ConfigureAwait(false))
         {
             responses.Add(await asked.ConfigureAwait(false));
             if (JoinRule.Confirms(Describe(), responses[^1]))
                 return new JoinVerdict.Stay();
-            if (JoinRule.FindObjection(Describe(), responses[^1]) is not null)
-                Consensus.Get(system).Peers.Identity.IsClusterDisputed = true;
+            if (!JoinRule.IsUndisputed(Describe(), responses[^1]))
+                identity.IsClusterUndisputed = false;
         }
 
+        identity.IsClusterUndisputed = responses.TrueForAll(response => JoinRule.IsUndisputed(Describe(), response));
         var registry = responses.Exists(JoinRule.IsUnaffiliated)
             ? await RegistryReader.TryReadAsync(Client, name).ConfigureAwait(false)
             : null;
