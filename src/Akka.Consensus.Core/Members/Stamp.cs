@@ -34,11 +34,8 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     public bool Succeeds(Stamp other) => (Epoch, RestoredAt).CompareTo((other.Epoch, other.RestoredAt)) > 0
         && (Lineage == other.Lineage || Lineage == 0 || other.Lineage == 0);
 
-    /// <summary>Whether a member of a cluster ignores an answer. It could never return from a restored group to its own.</summary>
-    /// <param name="own">The stamp of the member's group.</param>
-    /// <param name="silence">How long that group has not answered. If it is lost, the member follows the restored one.</param>
-    public bool IsPrematureFor(Stamp? own, TimeSpan silence) =>
-        IsProvisional && own?.Group is { } group && group != Group && silence < TimeSpan.FromSeconds(30);
+    /// <summary>Whether a provisional answer would take a client from its group, to which it could never return.</summary>
+    public bool IsPrematureFor(Stamp? own) => IsProvisional && own?.Group is { } group && group != Group;
 
     /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
     public string? FindRefusal(Stamp sender, RoleAddress from)

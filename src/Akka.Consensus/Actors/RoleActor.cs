@@ -247,7 +247,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         (packet.ToNode ?? packet.To?.Node) is { } meant && NodeName.AreNamesakes(meant, _self.Node);
 
     private void Refuse(ClientMessage asked) =>
-        Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)) { Stamp = _consensus.Peers.Identity.Stamp }.Local()
+        Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)) { Stamp = _consensus.Peers.Identity.StampForClients }.Local()
             .For(RoleAddress.Client(asked.Client)));
 
     /// <summary>An idle role gets no ticks, so an idle node uses almost no CPU.</summary>

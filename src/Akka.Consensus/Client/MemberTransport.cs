@@ -15,7 +15,6 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
     private readonly OwnGroup _group = new(complain);
     private readonly Detour _detour = new(settings.Client.RetryInterval);
     private readonly Lock _lock = new();
-    private long _answeredAt;
 
     public NodeId? LocalLearner => peers.OwnLearner;
 
@@ -43,7 +42,6 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
             : peers.Senders.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter;
         if (!isAuthentic || IsPremature(packet) || !_group.Admits(packet, sender.Path.Address))
             return false;
-        Volatile.Write(ref _answeredAt, Clock.Now.Ticks);
         lock (_lock)
             _detour.Answered(Clock.Now, packet.Message, relay == packet.From.Node ? null : relay);
         return true;
@@ -51,8 +49,9 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
 
     public NodeId? Disconnected(Address address) => peers.Disconnected(address);
 
+    /// <summary>A restored node outside this cluster is followed at once, because it finds the cluster by the members' locks.</summary>
     private bool IsPremature(Packet packet) => packet is { Stamp.IsProvisional: true, IsFromHere: false }
-        && packet.Stamp.IsPrematureFor(Stamp, Clock.Now - new TimeSpan(Volatile.Read(ref _answeredAt)));
+        && packet.Stamp.IsPrematureFor(Stamp) && peers.Joined.Contains(packet.From.Node);
 
     /// <summary>A relayed answer does not come from its voter's address, so <see cref="Senders.OriginOf"/> must not see it.</summary>
     private bool IsOwnAnswer(Packet packet, RoleAddress self)

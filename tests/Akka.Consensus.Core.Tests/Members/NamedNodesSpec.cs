@@ -75,17 +75,16 @@ public sealed class NamedNodesSpec
     }
 
     [Theory]
-    [InlineData(1L, 29, true)]
-    [InlineData(1L, 30, false)]
-    [InlineData(2L, 0, false)]
-    [InlineData(null, 0, false)]
-    public void A_provisional_answer_should_be_ignored_only_while_another_group_answers(long? known, int silentSeconds, bool isIgnored)
+    [InlineData(1L, true)]
+    [InlineData(2L, false)]
+    [InlineData(null, false)]
+    public void A_provisional_answer_should_be_premature_only_for_the_client_of_another_group(long? known, bool isPremature)
     {
         var restored = new Stamp(Group: 2, Epoch: 1, Versions.Current, Versions.Current);
-        var (own, silence) = (restored with { Group = known }, silentSeconds * Second);
+        var own = restored with { Group = known };
 
-        Assert.Equal(isIgnored, (restored with { IsProvisional = true }).IsPrematureFor(own, silence));
-        Assert.False(restored.IsPrematureFor(own, silence));
+        Assert.Equal(isPremature, (restored with { IsProvisional = true }).IsPrematureFor(own));
+        Assert.False(restored.IsPrematureFor(own));
     }
 
     [Fact]

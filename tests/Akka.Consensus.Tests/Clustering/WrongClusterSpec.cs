@@ -91,8 +91,10 @@ public sealed class WrongClusterSpec : ClusteredHosts
         Assert.Equal(0, ClientTransports.Get(client.System()).Transport.Epoch);
     }
 
-    [Fact]
-    public async Task A_member_should_not_follow_a_restored_node_that_does_not_know_it_as_one()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_should_follow_an_unconfirmed_restored_node_only_if_that_has_not_joined_it(bool hasJoined)
     {
         var (original, client) = (await StartAsync(), await StartAsync());
         await LeaseGate.Of(client.System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
@@ -106,13 +108,15 @@ public sealed class WrongClusterSpec : ClusteredHosts
         await UntilAsync(async () => await gateway.TryGetStatusAsync(TimeSpan.FromSeconds(1), default) is not null);
 
         // A member learns of a joining node before that node learns of the members, and still knows it when it has left.
+        if (hasJoined)
+            Consensus.Get(client.System()).Peers.AddJoined(id);
         Consensus.Get(client.System()).Peers.Add(id, address);
         var locks = client.System().WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
-        await ((Task)locks.GetStatusAsync(id, TimeSpan.FromSeconds(3), default))
+        await ((Task)locks.GetStatusAsync(id, hasJoined ? TimeSpan.FromSeconds(3) : Patience, default))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await LocalGroup.AbortAsync(restored.System());
 
-        Assert.Equal(0, ClientTransports.Get(client.System()).Transport.Epoch);
+        Assert.Equal(hasJoined ? 0 : 1, ClientTransports.Get(client.System()).Transport.Epoch);
     }
 
     [Fact]

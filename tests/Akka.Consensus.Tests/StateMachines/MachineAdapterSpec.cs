@@ -117,6 +117,7 @@ public sealed class MachineAdapterSpec : IDisposable
     public async Task A_late_machine_should_create_no_mark()
     {
         var voter = new Journal.SoleVoter(_folder);
+        await voter.LockOnceAsync();
         await voter.DisposeAsync();
 
         CrashMark.Open(voter.System, _folder, "late", Build)?.Dispose();
