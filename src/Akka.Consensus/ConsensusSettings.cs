@@ -101,6 +101,7 @@ public sealed class ConsensusSettings
             MinBackoff = Positive(config, "client.min-backoff"),
             MaxBackoff = Positive(config, "client.max-backoff"),
             MaxOperations = AtLeastOne(config, "client.max-operations"),
+            FailsEarlyOnHotLock = config.GetSwitch("client.fail-early-on-hot-lock", Section),
             MaxQueries = AtLeastOne(config, "client.max-queries"),
             OperatorSecret = OperatorSecret(config),
         };

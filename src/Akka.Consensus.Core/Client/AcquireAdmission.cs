@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Locks;
 namespace Akka.Consensus.Core.Client;
 
 /// <summary>
-/// Decides which acquires fail early, because they would time out in one of two queues: behind those that wait to be sent, or behind
+/// Decides which acquires are refused, because they would time out in one of two queues: behind those that wait to be sent, or behind
 /// this client's other waiters for the lock. Not thread-safe.
 /// </summary>
 internal sealed class AcquireAdmission

@@ -35,6 +35,9 @@ internal sealed class ClientOperation(long id, Request body, TimeSpan? deadline,
 
     public Request Body { get; } = body;
 
+    /// <summary>When the caller stops waiting in the queue; null for never.</summary>
+    public TimeSpan? Deadline { get; } = deadline;
+
     /// <summary>The lock's name; empty if the request is not about a lock.</summary>
     public string Name => Body is LockRequest about ? about.Name : "";
 
@@ -76,7 +79,7 @@ internal sealed class ClientOperation(long id, Request body, TimeSpan? deadline,
     public bool HasHoldLimit => _holdUntil is not null;
 
     /// <summary>Whether the caller's timeout has expired.</summary>
-    public bool IsTimedOut(TimeSpan now) => deadline is { } end && now >= end && !IsAbandoned
+    public bool IsTimedOut(TimeSpan now) => Deadline is { } end && now >= end && !IsAbandoned
         && (State == OperationState.Waiting || (now >= answerBy && State is OperationState.New or OperationState.Asked));
 
     /// <summary>Whether the lock has reached its maximum hold time.</summary>

@@ -41,6 +41,9 @@ internal sealed record ClientSettings
     /// <summary>The maximum number of acquires that are pending or hold their lock. Further ones are refused at once.</summary>
     public int MaxOperations { get; init; } = 16_384;
 
+    /// <summary>Whether an acquire that is refused for its lock's queue fails with the next tick, instead of at its timeout.</summary>
+    public bool FailsEarlyOnHotLock { get; init; }
+
     /// <summary>The maximum number of unanswered queries. Further ones are refused at once.</summary>
     public int MaxQueries { get; init; } = 1024;
 

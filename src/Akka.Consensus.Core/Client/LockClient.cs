@@ -79,7 +79,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public int UnansweredQueries => _queries.Count;
 
     /// <summary>Whether there is no session and nothing is pending. Ticks are not needed until the next call.</summary>
-    public bool IsIdle => _session is null && _operations is { Count: 0, HasRefusals: false } && _queries.Count == 0 && _dead.IsEmpty;
+    public bool IsIdle => _session is null && _operations is { Count: 0, Refused.IsEmpty: true } && _queries.Count == 0 && _dead.IsEmpty;
 
     /// <summary>An acquire that may wait less is refused for overload, unless its owner holds a lock. Zero without an overload.</summary>
     public TimeSpan ShortestAdmittedWait(TimeSpan now) => _operations.ShortestAdmittedWait(now);
@@ -158,6 +158,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     {
         CheckDeadline(now, effects);
         _queries.Cancel(operation, effects);
+        _operations.Refused.End(operation, AcquireFailure.Cancelled, effects);
         if (_operations.Find(operation) is not { } waiting)
             return;
         if (waiting.State == OperationState.Held)
@@ -274,7 +275,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public void Tick(TimeSpan now, Effects effects)
     {
         CheckDeadline(now, effects);
-        _operations.ReportRefusals(effects);
+        _operations.Refused.Report(now, effects);
         foreach (var late in _operations.TimedOut(now))
         {
             var isHeard = _session is { } session && now < session.SuspendedFrom;
@@ -317,7 +318,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         else if (_session is null)
             _operations.Add(asked);
         else
-            _operations.AddToSession(now, asked);
+            _operations.AddToSession(now, asked, effects);
     }
 
     private void CheckDeadline(TimeSpan now, Effects effects)

@@ -23,9 +23,6 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
     // them, and one that times out here costs the group nothing.
     private readonly SortedDictionary<long, ClientOperation> _heldBack = [];
     private readonly AcquireAdmission _admission = new();
-
-    // Reported with the next tick, so that a caller that retries immediately cannot spin. They count towards MaxOperations.
-    private readonly List<NotAcquired> _refused = [];
     private long _reminded;
     private SessionId _session;
 
@@ -34,11 +31,11 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
 
     public int Count => _all.Count;
 
-    /// <summary>Whether a refusal waits for <see cref="ReportRefusals"/>.</summary>
-    public bool HasRefusals => _refused.Count > 0;
+    /// <summary>The acquires that were refused, and whose callers do not know it yet. <see cref="Count"/> does not include them.</summary>
+    public RefusedAcquires Refused { get; } = new(settings);
 
     /// <summary>Whether <see cref="ClientSettings.MaxOperations"/> is reached.</summary>
-    public bool IsFull => _all.Count + _refused.Count >= settings.MaxOperations;
+    public bool IsFull => _all.Count + Refused.Early >= settings.MaxOperations;
 
     /// <summary>Whether any operation needs an operator's permission.</summary>
     public bool AreForOperators => _active.Values.Any(o => o.Body.IsForOperators);
@@ -66,11 +63,11 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
     public bool HasUnfinished(string name) => _active.Values.Any(o => o.State != OperationState.Held && o.Name == name);
 
     /// <summary>Adds an operation while a session is open, and requests it. Refuses an acquire that would time out.</summary>
-    public void AddToSession(TimeSpan now, ClientOperation operation)
+    public void AddToSession(TimeSpan now, ClientOperation operation, Effects effects)
     {
         if (operation.Body is Acquire && _admission.Admit(now, operation, _heldBack.Count) is { } refusal)
         {
-            _refused.Add(new NotAcquired(operation.Id, refusal));
+            Refused.Add(operation, refusal, effects);
             return;
         }
 
@@ -80,14 +77,6 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
 
     /// <inheritdoc cref="LockClient.ShortestAdmittedWait"/>
     public TimeSpan ShortestAdmittedWait(TimeSpan now) => _admission.ShortestWait(now, _heldBack.Count);
-
-    /// <summary>Notifies the callers whose acquires were refused.</summary>
-    public void ReportRefusals(Effects effects)
-    {
-        foreach (var refusal in _refused)
-            effects.Tell(refusal);
-        _refused.Clear();
-    }
 
     /// <summary>Adds an operation, and does not request it yet.</summary>
     public void Add(ClientOperation operation)
@@ -202,6 +191,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
     {
         foreach (var unasked in _active.Values.Where(o => o.State == OperationState.New).ToList())
             Abandon(unasked, reason, effects);
+        Refused.EndAll(reason, effects);
     }
 
     /// <summary>Handles the group's answer to a request of the current session.</summary>

@@ -100,6 +100,9 @@ internal sealed record Acquired(long Operation, FencingToken Token, SessionId Se
 /// <param name="Position">The position in the queue: 1 is next.</param>
 internal sealed record AcquireQueued(long Operation, int Position) : IOutcome;
 
+/// <summary>The acquire will fail at its timeout, and no longer counts towards <see cref="ClientSettings.MaxOperations"/>.</summary>
+internal sealed record RefusalPostponed(long Operation) : IOutcome;
+
 /// <summary>The acquire failed. If the lock is granted later, it is released.</summary>
 internal sealed record NotAcquired(long Operation, AcquireFailure Reason) : IOutcome
 {

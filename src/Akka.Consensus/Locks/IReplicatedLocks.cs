@@ -181,8 +181,8 @@ public interface IReplicatedLock
     /// <param name="timeout">How long to wait while others hold the lock; zero, the default, does not wait. Even with a short timeout, the
     /// cluster has up to <c>request-timeout</c> to answer whether the lock is free.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>Null if another owner holds the lock. That comes early if calls of this process keep timing out in the lock's queue, and
-    /// this one would too.</returns>
+    /// <returns>Null if another owner holds the lock. Also if calls of this process keep timing out in the lock's queue, and this one
+    /// would too.</returns>
     /// <exception cref="ConsensusUnavailableException">The cluster did not answer, or was overloaded, for the whole timeout and for at
     /// least <c>request-timeout</c>. Under lasting overload, a call that would time out fails early.</exception>
     /// <exception cref="ConsensusOverloadedException">The maximum number of acquires in progress or of held locks is reached, or the owner

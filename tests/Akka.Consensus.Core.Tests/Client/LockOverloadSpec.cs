@@ -21,7 +21,6 @@ public sealed class LockOverloadSpec
     private static readonly RoleAddress Node = RoleAddress.Learner(new NodeId("n1"));
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(1.0 / RoundsPerSecond);
 
-    private readonly LockClient _client = new(new ClientId("c"), default, Settings, new Backoff(Settings, seed: 1));
     private readonly LockTable _table = new(TableLimits.Standard);
     private readonly Effects _effects = new();
     private readonly List<IMessage> _sent = [];
@@ -30,6 +29,7 @@ public sealed class LockOverloadSpec
     private readonly List<(AcquireFailure? Failure, int Rounds)> _ends = [];
     private readonly Dictionary<long, AcquireFailure> _failures = [];
     private readonly List<long> _held = [];
+    private LockClient _client = NewClient(Settings);
     private int _round;
     private long _index;
     private bool _isHot;
@@ -39,23 +39,72 @@ public sealed class LockOverloadSpec
     // A pair takes two requests.
     private int Capacity => _isHot ? 1 : InFlight / 2;
 
-    [Theory(DisplayName = "Under lasting overload the capacity should be used, and the other calls be refused within a tick")]
-    [InlineData(true, 3)]
-    [InlineData(true, 10)]
-    [InlineData(false, 3)]
-    [InlineData(false, 10)]
-    public void Overload_should_keep_the_rate(bool isHot, int times)
+    [Theory(DisplayName = "Under lasting overload the capacity should be used, and the other calls be refused without a request")]
+    [InlineData(true, 3, false, Timeout)]
+    [InlineData(true, 10, false, Timeout)]
+    [InlineData(true, 3, true, 1)]
+    [InlineData(true, 10, true, 1)]
+    [InlineData(false, 3, false, 1)]
+    [InlineData(false, 10, false, 1)]
+    public void Overload_should_keep_the_rate(bool isHot, int times, bool failsEarly, int roundsToRefusal)
     {
-        _isHot = isHot;
+        (_isHot, _client) = (isHot, NewClient(Settings with { FailsEarlyOnHotLock = failsEarly }));
         Run(4 * Timeout, times * Capacity);
         _ends.Clear();
+        var requests = _applied.Count;
 
         Run(4 * Timeout, times * Capacity);
 
         Assert.InRange(_ends.Count(end => end.Failure is null), 0.9 * 4 * Timeout * Capacity, double.MaxValue);
         var refusal = isHot ? AcquireFailure.QueueTooLong : AcquireFailure.Overloaded;
-        Assert.InRange(_ends.Count(end => end == (refusal, 1)), 0.95 * _ends.Count(end => end.Failure is not null), double.MaxValue);
+        var failures = _ends.Count(end => end.Failure is not null);
+        Assert.InRange(_ends.Count(end => end == (refusal, roundsToRefusal)), 0.95 * failures, double.MaxValue);
+        Assert.InRange(_applied.Count - requests, 0, 2.2 * 4 * Timeout * Capacity);
         Assert.Equal(!isHot, _client.ShortestAdmittedWait(Now) > Timeout * Round / 2);
+    }
+
+    [Fact]
+    public void A_refused_acquire_should_end_when_it_is_cancelled_or_the_client_is_closed()
+    {
+        _isHot = true;
+        Run(2 * Timeout, arrivals: 10);
+        var (cancelled, closed) = (_calledAt.Count - 1, _calledAt.Count - 2);
+
+        _client.Cancel(Now, cancelled, _effects);
+        _client.Close(Now, _effects);
+        TakeEffects();
+
+        Assert.Equal((AcquireFailure.Cancelled, AcquireFailure.Closed), (_failures[cancelled], _failures[closed]));
+    }
+
+    [Fact]
+    public void A_refused_acquire_should_reach_its_timeout_after_the_session_has_ended()
+    {
+        _isHot = true;
+        Run(2 * Timeout, arrivals: 10);
+        _client.EndSession(_effects);
+        _client.Receive(Now, Node, new SessionEnded(Session), _effects);
+
+        // As in the shell, an idle client gets no ticks.
+        for (; !_client.IsIdle; _round++)
+            _client.Tick(Now, _effects);
+        TakeEffects();
+
+        Assert.Equal(AcquireFailure.QueueTooLong, _failures[_calledAt.Count - 1]);
+    }
+
+    [Fact]
+    public void Refused_acquires_beyond_their_own_limit_should_fail_early()
+    {
+        const int Limit = 12 * Timeout;
+        (_isHot, _client) = (true, NewClient(Settings with { MaxOperations = Limit }));
+        Run(3 * Timeout, arrivals: 3);
+
+        Run(3 * Timeout, arrivals: 30);
+
+        Assert.InRange(_calledAt.Count - _ends.Count, Limit - 30, Limit + Timeout);
+        Assert.Contains((AcquireFailure.QueueTooLong, 1), _ends);
+        Assert.DoesNotContain(AcquireFailure.TooManyHere, _failures.Values);
     }
 
     [Theory(DisplayName = "A burst that needs most of its timeout should succeed, also after an overload")]
@@ -82,6 +131,7 @@ public sealed class LockOverloadSpec
 
         Run(2 * Timeout, arrivals: 1, releases: false);
         Run(2 * Timeout, arrivals: 1);
+        Run(Timeout, arrivals: 0);
 
         Assert.Contains(_ends, end => end.Failure == AcquireFailure.TimedOut);
         Assert.DoesNotContain(_ends, end => end.Failure == AcquireFailure.QueueTooLong);
@@ -94,12 +144,11 @@ public sealed class LockOverloadSpec
     {
         _isHot = true;
         Run(2 * Timeout, arrivals: 10);
-        _ends.Clear();
 
         Call(holdsLock ? new AcquireTerms { Timeout = Timeout * Round / 2, Within = Session } : default);
-        Run(2, arrivals: 0);
+        Run(Timeout, arrivals: 0);
 
-        Assert.DoesNotContain(_ends, end => end.Failure == AcquireFailure.QueueTooLong);
+        Assert.NotEqual(AcquireFailure.QueueTooLong, _failures.GetValueOrDefault(_calledAt.Count - 1));
     }
 
     [Fact(DisplayName = "An acquire that is given up before it has left should never be sent")]
@@ -145,6 +194,9 @@ public sealed class LockOverloadSpec
         var requests = _effects.Items.Select(effect => effect.Message).OfType<ClientCommands>().SelectMany(sent => sent.Commands);
         Assert.Equal(InFlight + 2, requests.OfType<SessionRequest>().Single(request => request.Body is ApplyCommand).Sequence);
     }
+
+    private static LockClient NewClient(ClientSettings settings) =>
+        new(new ClientId("c"), default, settings, new Backoff(settings, seed: 1));
 
     private void Run(int rounds, int arrivals, bool releases = true)
     {

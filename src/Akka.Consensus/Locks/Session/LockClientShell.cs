@@ -289,6 +289,9 @@ internal sealed class LockClientShell : IClientShell
             case AcquireQueued line when _calls.Find<AcquireCall>(line.Operation) is { } call:
                 call.Queued?.Invoke(line.Position);
                 break;
+            case RefusalPostponed postponed when _calls.Find<AcquireCall>(postponed.Operation) is { } call:
+                _calls.StopCounting(call);
+                break;
             case NotAcquired refused when _calls.Finish<AcquireCall>(refused.Operation) is { } call:
                 call.Result.TrySetResult(new AcquireResult(null, refused));
                 break;

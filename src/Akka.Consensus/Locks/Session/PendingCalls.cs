@@ -9,6 +9,7 @@ namespace Akka.Consensus.Locks.Session;
 internal sealed class PendingCalls(CallLimit acquires, CallLimit queries, CallLimit watches)
 {
     private readonly Dictionary<(Type Kind, long Number), Call> _calls = [];
+    private readonly HashSet<long> _uncounted = [];
 
     /// <summary>Records a call.</summary>
     public void Add(Call call) => _calls.Add(KeyOf(call), call);
@@ -16,6 +17,13 @@ internal sealed class PendingCalls(CallLimit acquires, CallLimit queries, CallLi
     /// <summary>A pending call; null if it was answered already.</summary>
     public T? Find<T>(long number)
         where T : Call => _calls.GetValueOrDefault((typeof(T), number)) as T;
+
+    /// <summary>Frees the place of an acquire that stays pending.</summary>
+    public void StopCounting(AcquireCall call)
+    {
+        if (_uncounted.Add(call.Operation))
+            acquires.Leave();
+    }
 
     /// <summary>Removes a call that is about to be answered; null if it was answered already.</summary>
     public T? Finish<T>(long number)
@@ -53,6 +61,8 @@ internal sealed class PendingCalls(CallLimit acquires, CallLimit queries, CallLi
     {
         switch (call)
         {
+            case AcquireCall when _uncounted.Remove(call.Number):
+                break;
             case AcquireCall or ApplyCall:
                 acquires.Leave();
                 break;
