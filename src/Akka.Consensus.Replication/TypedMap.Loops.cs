@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Replication;
 
@@ -9,7 +10,10 @@ public sealed partial class TypedMap<T>
     private const int RetryMilliseconds = 500;
 
     /// <summary>Reports all keys with a prefix and their values, and again after each change. Each report is immutable.</summary>
-    /// <remarks>More than 30 KiB are read in pages, so the first reports may show only a part of a concurrent transaction.</remarks>
+    /// <remarks>
+    /// More than 30 KiB are read in pages, so the first reports may show only a part of a concurrent transaction. A key is left out while
+    /// its value cannot be deserialized: see <see cref="OnUnreadableValue"/>.
+    /// </remarks>
     /// <param name="prefix">The prefix; empty for all keys.</param>
     /// <param name="cancellationToken">Stops the reports. An outage only delays them.</param>
     /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
@@ -17,13 +21,14 @@ public sealed partial class TypedMap<T>
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var entries = ImmutableSortedDictionary.CreateBuilder<string, T>(StringComparer.Ordinal);
+        var report = OnUnreadableValue ?? (map is Paxos.PaxosMap paxos ? paxos.LogUnreadable : null);
         var pages = new List<(string? LastKey, long Version)>();
-        await foreach (var change in WatchPrefixAsync(prefix, cancellationToken: cancellationToken).ConfigureAwait(false))
+        await foreach (var change in map.WatchPrefixAsync(prefix, cancellationToken: cancellationToken).ConfigureAwait(false))
         {
             if (change.Kind != MapChangeKind.Changed)
                 await ReadAllAsync().ConfigureAwait(false);
             foreach (var entry in change.Written.Where(entry => change.Version > ListedVersionOf(entry.Key)))
-                entries[entry.Key] = entry.Value;
+                Set(entry);
             entries.RemoveRange(change.Removed.Where(key => change.Version > ListedVersionOf(key)));
             yield return entries.ToImmutable();
         }
@@ -31,15 +36,31 @@ public sealed partial class TypedMap<T>
         // The watch began before the list, and must not set a key back.
         long ListedVersionOf(string key) => pages.Find(p => p.LastKey is null || string.CompareOrdinal(key, p.LastKey) <= 0).Version;
 
+        void Set(MapEntry<ReadOnlyMemory<byte>> entry)
+        {
+            try
+            {
+                entries[entry.Key] = Read(entry);
+            }
+            catch (Exception failure) when (report is not null && !ProcessFailure.Is(failure))
+            {
+                // Its former value is outdated, and a new mirror would not have it.
+                entries.Remove(entry.Key);
+                report(entry.Key, failure);
+            }
+        }
+
         async Task ReadAllAsync()
         {
             entries.Clear();
             pages.Clear();
             do
             {
-                var page = await RetryAsync(() => ListAsync(prefix, pages.LastOrDefault().LastKey, cancellationToken: cancellationToken),
-                    cancellationToken).ConfigureAwait(false);
-                entries.AddRange(page.Entries.Select(entry => KeyValuePair.Create(entry.Key, entry.Value)));
+                var after = pages.LastOrDefault().LastKey;
+                var page = await RetryAsync(() => map.ListAsync(prefix, after, cancellationToken: cancellationToken), cancellationToken)
+                    .ConfigureAwait(false);
+                foreach (var entry in page.Entries)
+                    Set(entry);
                 pages.Add((page.Next, page.Version));
             }
             while (pages[^1].LastKey is not null);

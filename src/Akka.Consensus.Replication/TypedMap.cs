@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Replication;
@@ -6,6 +7,10 @@ namespace Akka.Consensus.Replication;
 /// <summary>
 /// A map whose values are of one type. Each call behaves and fails like that of <see cref="IReplicatedMap"/>. Thread-safe.
 /// </summary>
+/// <remarks>
+/// If a value cannot be deserialized, a read or a watch throws the serializer's exception, with the map, the key and the version in its
+/// message. <see cref="Exception.Data"/> has them as <c>Map</c>, <c>Key</c> and <c>Version</c>. A mirror leaves the key out instead.
+/// </remarks>
 /// <typeparam name="T">The type of the values.</typeparam>
 /// <param name="map">The map.</param>
 /// <param name="serializer">The serializer of the values; null for JSON.</param>
@@ -13,13 +18,19 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
 {
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
 
+    /// <summary>
+    /// Called with the key and the exception when <see cref="MirrorAsync"/> leaves out a value that it cannot deserialize. If this throws,
+    /// the mirror ends. If it is null, the mirror logs a warning.
+    /// </summary>
+    public Action<string, Exception>? OnUnreadableValue { get; init; }
+
     /// <inheritdoc cref="IReplicatedMap.GetAsync"/>
     /// <returns>The value and its version; the default value and 0 if the key is absent.</returns>
     public async Task<(T? Value, long Version)> GetAsync(string key, Consistency consistency = default, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
         var (bytes, version) = await map.GetAsync(key, consistency, timeout, cancellationToken).ConfigureAwait(false);
-        return (version == 0 ? default : _serializer.Read<T>(bytes), version);
+        return (version == 0 ? default : Read(new MapEntry<ReadOnlyMemory<byte>>(key, bytes, version)), version);
     }
 
     /// <inheritdoc cref="IReplicatedMap.PutAsync"/>
@@ -82,7 +93,22 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
         [.. writes.Select(w => new KeyValue(w.Key, _serializer.Write(w.Value)))];
 
     private MapEntry<T>[] Read(IEnumerable<MapEntry<ReadOnlyMemory<byte>>> entries) =>
-        [.. entries.Select(e => new MapEntry<T>(e.Key, _serializer.Read<T>(e.Value), e.Version))];
+        [.. entries.Select(e => new MapEntry<T>(e.Key, Read(e), e.Version))];
+
+    private T Read(MapEntry<ReadOnlyMemory<byte>> entry)
+    {
+        try
+        {
+            return _serializer.Read<T>(entry.Value);
+        }
+        catch (Exception failure) when (!ProcessFailure.Is(failure))
+        {
+            var described = UnreadableValue.Describe(failure, map.Name, entry.Key, entry.Version, typeof(T));
+            if (described == failure)
+                throw;
+            throw described;
+        }
+    }
 
     private async IAsyncEnumerable<MapChange<T>> ReadAsync(IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> changes,
         [EnumeratorCancellation] CancellationToken cancellationToken)

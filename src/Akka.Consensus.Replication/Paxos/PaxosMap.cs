@@ -1,3 +1,4 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.State;
@@ -23,6 +24,7 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
 
     private readonly ReplicatedStateMachines _machines = machines;
     private readonly string _machine = StateMachineSetup.NameOfMap(settings.Name);
+    private readonly LogLimit _unreadable = new(machines.Session.Log);
     private readonly NodeId? _near = settings.Nearest(consensus);
 
     public override CausalToken Seen => _machines.Seen;
@@ -77,6 +79,13 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
     {
         MapLimits.CheckPrefix(prefix, nameof(prefix));
         return Watch(MapQuery.Types.Kind.ChangesOfPrefix, prefix, after, consistency, cancellationToken);
+    }
+
+    /// <summary>Reports a value that a mirror has left out.</summary>
+    public void LogUnreadable(string key, Exception failure)
+    {
+        if (_unreadable.TryPass($"value of the map '{Name}' that cannot be read", key))
+            _machines.Session.Log.Warning("A mirror of the map '{0}' leaves out the key '{1}'. {2}", Name, key, failure.Message);
     }
 
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)

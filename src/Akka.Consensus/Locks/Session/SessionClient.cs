@@ -33,7 +33,7 @@ internal sealed class SessionClient
     public SessionClient(LockClientSettings settings, ILoggingAdapter log, Task ended, Func<ShellFactory, Action<object>> start,
         SessionLog? losses = null)
     {
-        Settings = settings;
+        (Settings, Log) = (settings, log);
         ForeignTokens = new(() => settings.Runtime.Now);
         _end = new SystemTermination(ended);
         _acquires = new CallLimit(settings.Core.MaxOperations);
@@ -68,6 +68,8 @@ internal sealed class SessionClient
     }
 
     public LockClientSettings Settings { get; }
+
+    public ILoggingAdapter Log { get; }
 
     public ClientRuntime Runtime => Settings.Runtime;
 
