@@ -99,4 +99,7 @@ internal sealed record RegisteredStateMachine(string Name, string Kind, Func<IAp
 
     /// <summary>The version that every node with format 3 has. It is in effect from the first check, without waiting for reports.</summary>
     public int FirstVersion { get; init; } = 1;
+
+    /// <summary>Whether the target of a command or a query is this state machine, in any version.</summary>
+    public bool IsNamedBy(string target) => Name == target || Name == MachineAddress.Parse(target).Name;
 }

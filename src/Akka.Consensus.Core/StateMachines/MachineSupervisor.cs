@@ -21,6 +21,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     /// <summary>The membership that is durable on this node.</summary>
     public Membership Membership { get; set; } = Membership.Unknown;
 
+    /// <summary>The state machines of this node. As the leader, it installs those that the log lacks.</summary>
+    public IReadOnlyList<RegisteredStateMachine> Registered { get; init; } = [];
+
     /// <summary>Admits or refuses commands.</summary>
     public CommandAdmission Admission { get; init; } = new(settings);
 
@@ -80,9 +83,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
         // Before its first check, the learners would call the state machine themselves.
         var machine = _machines.GetValueOrDefault(apply.StateMachine)
             ?? _machines.GetValueOrDefault(MachineAddress.Parse(apply.StateMachine).Name);
-        var refusal = machine is null
-            ? Refusal.NotInstalled
-            : Admission.Admit(now, machine, Membership, isOldest: request.Sequence - request.Acknowledged == 1);
+        var refusal = machine is not null
+            ? Admission.Admit(now, machine, Membership, isOldest: request.Sequence - request.Acknowledged == 1)
+            : Registered.Any(known => known.IsNamedBy(apply.StateMachine)) ? Refusal.Busy : Refusal.NotInstalled;
         return refusal is { } reason ? request with { Body = new RefuseCommand(reason) } : command;
     }
 
@@ -117,9 +120,11 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     {
         var (name, number) = (request.Name, request.Number);
         if (!HasThirdFormat)
-            return new RequestRefused(number, "The group does not use format 3 yet. Upgrade and start every member.");
-        if (!_machines.TryGetValue(name, out var machine) || machine.Recent(now, Membership) is not { } reports)
+            return new RequestRefused(number, "The group is still starting. Try again when every member has started.");
+        if (!_machines.TryGetValue(name, out var machine) && !Registered.Any(known => known.Name == name))
             return new RequestRefused(number, $"There is no state machine '{name}'. Run `akka-consensus state-machines` to list them.");
+        if (machine?.Recent(now, Membership) is not { } reports)
+            return new MachineManaged(number, IsDone: false);
         return MachineRequests.FindProgress(request, machine.Term, reports.Own) ?? (request.Action == MachineAction.Skip
             ? Skips.Begin(now, request, machine.Term, reports, Membership, _applied, propose)
             : MachineRequests.Begin(request, machine.Term, reports, propose));

@@ -75,7 +75,7 @@ internal enum Refusal
     /// <summary>No state machine of this name is installed; or, for a query in format 2, the node cannot run it.</summary>
     NotInstalled = 0,
 
-    /// <summary>The state machine is too far behind the log.</summary>
+    /// <summary>The state machine is too far behind the log, or the leader is still installing it.</summary>
     Busy = 1,
 
     /// <summary>The node does not answer for the state machine: see <see cref="StateMachineCondition"/>.</summary>

@@ -36,7 +36,7 @@ internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine
     : ILeaderWatch
 {
     // A new group reaches its format just after its first election, if all members are up. A command before that would be applied with
-    // version 1, in which a map keeps no history. This is well below the time for which clients ask again.
+    // version 1, in which a map keeps no history.
     private static readonly TimeSpan WaitForFormat = TimeSpan.FromSeconds(2);
 
     private readonly HashSet<string> _installed = new(StringComparer.Ordinal);

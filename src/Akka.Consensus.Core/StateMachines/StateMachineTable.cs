@@ -230,7 +230,7 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     private Answer? Answer(TimeSpan now, LogIndex applied, StateMachineQuery asked)
     {
         if (Find(asked.StateMachine, out var refusal) is not { } machine)
-            return new NoSuchStateMachine(refusal);
+            return new NoSuchStateMachine(IsAboutToBeInstalled(asked, refusal) ? Refusal.Busy : refusal);
         if (machine.Lane is not { } lane)
             return AnswerInline(machine, asked);
         if (machine.ConditionAt(now).Condition > StateMachineCondition.Disputed)
@@ -238,6 +238,12 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         _touched.Add(machine.Name);
         return lane.TryAdd(now, new LaneQuery(asked, applied, lane.Terms)) ? null : new NoSuchStateMachine(Refusal.Busy);
     }
+
+    /// <summary>
+    /// Only the leader answers a linearizable query. It installs the state machines that its node has registered, and gives them lanes.
+    /// </summary>
+    private bool IsAboutToBeInstalled(StateMachineQuery asked, Refusal refusal) =>
+        refusal == Refusal.NotInstalled && asked.IsLinearizable && registered.Any(known => known.IsNamedBy(asked.StateMachine));
 
     private Answer AnswerInline(InstalledMachine machine, StateMachineQuery asked)
     {

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Replication.Copies;
 
@@ -7,8 +9,8 @@ namespace Akka.Consensus.Replication.Copies;
 /// Holds removals back until every copy can read them. A copy of 94e72c09 would store a removal as an empty value. The copies are on
 /// voters, and the group reaches format level 3 only when no voter runs that release, or can return to it. Thread-safe.
 /// </summary>
-/// <param name="level">Asks for the group's level, within a time.</param>
-internal sealed class RemovalGate(Func<TimeSpan, CancellationToken, Task<int>> level)
+/// <param name="askStatus">Asks for the group's status, within a time.</param>
+internal sealed class RemovalGate(Func<TimeSpan, CancellationToken, Task<StatusAnswer>> askStatus)
 {
     private const int LevelWithRemovals = 3;
 
@@ -19,18 +21,18 @@ internal sealed class RemovalGate(Func<TimeSpan, CancellationToken, Task<int>> l
 
     /// <summary>The gate for the group of an ActorSystem.</summary>
     public static RemovalGate Of(ActorSystem system) =>
-        new(async (limit, token) => (await ReplicatedLocks.Get(system).GetStatusAsync(limit, token).ConfigureAwait(false)).Level);
+        new((limit, token) => ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client.StatusAsync(limit, token));
 
     /// <summary>Returns when removals may be sent. It waits, because the leader of a new group raises the level after its start.</summary>
-    /// <exception cref="ConsensusConfigurationException">The level stayed too low.</exception>
-    /// <exception cref="ConsensusUnavailableException">No voter answered in time.</exception>
+    /// <exception cref="ConsensusConfigurationException">A voter runs a release without removals.</exception>
+    /// <exception cref="ConsensusUnavailableException">No voter answered in time, or the group is still starting.</exception>
     public async Task PassAsync(string map, TimeSpan limit, CancellationToken cancellationToken)
     {
         var begun = Clock.Now;
         while (!_isOpen)
         {
-            var present = await level(limit, cancellationToken).ConfigureAwait(false);
-            if (present >= LevelWithRemovals)
+            var status = await askStatus(limit, cancellationToken).ConfigureAwait(false);
+            if (status.Level >= LevelWithRemovals)
             {
                 _isOpen = true;
                 return;
@@ -38,8 +40,10 @@ internal sealed class RemovalGate(Func<TimeSpan, CancellationToken, Task<int>> l
 
             if (Clock.Now - begun >= limit)
             {
+                if (status.FindPendingFormat() is { } pending)
+                    throw new ConsensusUnavailableException($"Nothing was removed from '{map}'. {pending}");
                 throw new ConsensusConfigurationException($"Nothing was removed from '{map}'. Removing keys needs format "
-                    + $"{LevelWithRemovals}, but the group uses format {present}. "
+                    + $"{LevelWithRemovals}, but the group uses format {status.Level}. "
                     + "The leader raises the format when every voter is upgraded and running.");
             }
 

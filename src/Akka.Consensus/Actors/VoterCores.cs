@@ -46,7 +46,10 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     public AdministeredLeader NewProposer()
     {
         var proposer = new Proposer(self, quorum, _limits);
-        var machines = new MachineSupervisor(self, _limits with { HeapBytes = HeapBytes }, MachineLocale.OfProcess);
+        var machines = new MachineSupervisor(self, _limits with { HeapBytes = HeapBytes }, MachineLocale.OfProcess)
+        {
+            Registered = registered,
+        };
         var installer = new StateMachineInstaller(registered, () => machines.Membership.Level < Versions.Third);
         var role = new LeaderRole(self, quorum, _limits, new BallotLeaderElection(self, quorum, _limits.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),

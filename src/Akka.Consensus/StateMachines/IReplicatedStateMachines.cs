@@ -31,7 +31,8 @@ public interface IReplicatedStateMachines
     /// <exception cref="StateMachineException">The state machine threw an exception, or the voters have none of that name.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived before the timeout or the loss of the session. The command may have been
     /// applied, or may still be. Only the state machine's own state shows it.</exception>
-    /// <exception cref="ConsensusUnavailableException">The cluster could not be reached in time. The command is not applied.</exception>
+    /// <exception cref="ConsensusUnavailableException">The cluster could not be reached in time, or is still starting. The command is not
+    /// applied.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress. The command is not applied.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     Task<ReadOnlyMemory<byte>> ApplyAsync(string name, ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
@@ -48,7 +49,7 @@ public interface IReplicatedStateMachines
     /// <exception cref="ArgumentException">The name is invalid, or the query is too large.</exception>
     /// <exception cref="StateMachineException">The state machine threw an exception, or the answering voter has none of that
     /// name.</exception>
-    /// <exception cref="ConsensusUnavailableException">No answer arrived in time.</exception>
+    /// <exception cref="ConsensusUnavailableException">No answer arrived in time, or the cluster is still starting.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     Task<ReadOnlyMemory<byte>> QueryAsync(string name, ReadOnlyMemory<byte> query, Consistency consistency = default,

@@ -12,10 +12,6 @@ namespace Akka.Consensus;
 /// <summary>The voters' state machines, for an ActorSystem. They share the session of its <see cref="ReplicatedLocks"/>.</summary>
 public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtension
 {
-    // A new leader must first install the state machines that are registered at its node, so right after the cluster's start one may be
-    // missing. A version takes effect a moment after its last voter has started, and a leader that cannot answer hands over.
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(100);
-
     private readonly SessionClient _session;
     private readonly TimeSpan _usual;
     private readonly int _version;
@@ -66,14 +62,17 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         var limit = Durations.Answer(timeout, _usual, nameof(timeout));
         var request = new ApplyCommand(AddressOf(name), new Value(command.Span));
         var begun = Now;
+        RefusalRetries? retries = null;
         while (true)
         {
             var outcome = await _session.ApplyAsync(request, limit, cancellationToken).ConfigureAwait(false);
             if (outcome is not CommandAnswered answered)
                 throw Failure((NotAcquired)outcome, name);
-            if (!MayPass(answered.Answer, begun, limit))
+            if (answered.Answer is not NoSuchStateMachine refused)
                 return ResultOf(name, answered.Answer);
-            await _session.Runtime.DelayAsync(AskAgainAfter, cancellationToken).ConfigureAwait(false);
+            retries ??= new RefusalRetries(_session, new MachineAddress(name, _version), begun, limit);
+            if (!await retries.WaitAsync(refused.Reason, cancellationToken).ConfigureAwait(false))
+                return ResultOf(name, refused);
         }
     }
 
@@ -83,16 +82,19 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     {
         var limit = Durations.Answer(timeout, _usual, nameof(timeout));
         var begun = Now;
+        RefusalRetries? retries = null;
         while (true)
         {
             var answer = await AskAsync(name, query, consistency, only: null, limit, cancellationToken).ConfigureAwait(false);
-            if (!MayPass(answer.Answer, begun, limit))
+            if (answer.Answer is not NoSuchStateMachine refused)
                 return ResultOf(name, answer.Answer);
+            retries ??= new RefusalRetries(_session, new MachineAddress(name, _version), begun, limit);
+            if (!await retries.WaitAsync(refused.Reason, cancellationToken).ConfigureAwait(false))
+                return ResultOf(name, refused);
 
-            // The leader may be able to answer what this node cannot.
-            if (answer.Answer is NoSuchStateMachine { Reason: Refusal.Stopped })
+            // The leader may be able to answer what this node cannot, or cannot yet.
+            if (refused.Reason != Refusal.Busy)
                 consistency = Consistency.Linearizable;
-            await _session.Runtime.DelayAsync(AskAgainAfter, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -122,20 +124,12 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
                 $"The name and the version together can have at most {StateMachineLimits.MaxNameLength - 1} characters.",
                 nameof(name));
 
-    /// <summary>Whether a refusal may pass, and the caller still has time.</summary>
-    private bool MayPass(Answer answer, TimeSpan begun, TimeSpan limit) => answer switch
-    {
-        NoSuchStateMachine { Reason: Refusal.NotInstalled } => Now - begun < _usual,
-        NoSuchStateMachine { Reason: Refusal.Busy } => Now - begun < limit,
-        NoSuchStateMachine { Reason: Refusal.Stopped or Refusal.Version } => Now - begun < (limit < _usual ? limit : _usual),
-        _ => false,
-    };
-
     private ReadOnlyMemory<byte> ResultOf(string name, Answer answer) => answer switch
     {
         CommandResult result => result.Result.Bytes,
         NoSuchStateMachine { Reason: Refusal.Busy } => throw new ConsensusOverloadedException(
-            $"The state machine '{name}' is too far behind. Send fewer concurrent commands, or make it faster."),
+            $"The state machine '{name}' is still starting, or is too far behind. Try again. If this persists, send fewer concurrent "
+            + "commands, or make it faster."),
         NoSuchStateMachine refused => throw new StateMachineException(Explain(name, refused.Reason))
         {
             IsStopped = refused.Reason == Refusal.Stopped,
@@ -153,8 +147,8 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
             + "Run `akka-consensus state-machines` to see why.",
         Refusal.Version =>
             $"Version {_version} of the state machine '{name}' is not in effect. Every voter must be running with that version.",
-        _ => (_version > 1 ? $"Version {_version} of '{name}' needs format 3, so upgrade every member. If all are upgraded, the " : "The ")
-            + $"voters have no state machine '{name}'. " + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
+        _ => $"The voters have no state machine '{name}'{(_version > 1 ? ", or are older than release 0.3" : "")}. "
+            + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
                 ? "Configure the map on every voter, with the strategy paxos."
                 : "Register it on every voter, in akka.consensus.state-machines or a StateMachineSetup."),
     };
@@ -168,8 +162,8 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         { Reason: AcquireFailure.TooManyHere } => new ConsensusOverloadedException(
             $"A command for '{name}' was not sent, because this process has too many pending requests. Wait for some to complete."),
         { Reason: AcquireFailure.Overloaded } => new ConsensusOverloadedException(
-            $"A command for '{name}' was not applied, because the state machine or the cluster is too far behind. "
-            + "Send fewer concurrent commands."),
+            $"A command for '{name}' was not applied, because the state machine is still starting, or it or the cluster is too far behind. "
+            + "Try again. If this persists, send fewer concurrent commands."),
         _ => new ConsensusUnavailableException($"A command for '{name}' was not sent. The cluster did not respond, or has no quorum."),
     };
 

@@ -1,4 +1,8 @@
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.StateMachines;
@@ -46,6 +50,30 @@ public sealed class MachineReportsSpec
         group.Add(1);
         group.Pass(seconds: 3);
         Assert.False(group.ReportOf(node).IsCatchingUp);
+    }
+
+    [Fact]
+    public void A_leader_that_is_still_installing_a_state_machine_should_not_deny_it()
+    {
+        var sum = new RegisteredStateMachine("sum", "sum", () => throw new NotSupportedException());
+        var leader = new MachineSupervisor(new NodeId("a"), new GroupSettings(), locale: "")
+        {
+            Membership = Membership.Founded([new NodeId("a")]) with { Level = Versions.Fourth },
+            Registered = [sum],
+        };
+        var table = new StateMachineTable(new LockTable(TableLimits.Standard), [sum], (_, _) => { });
+
+        foreach (var (name, refusal) in new[] { ("sum", Refusal.Busy), ("other", Refusal.NotInstalled) })
+        {
+            var address = new MachineAddress(name, Version: 2).ToString();
+            var command = new SessionRequest(new SessionId(1), 1, 0, new ApplyCommand(address, new Value([])));
+            var query = new StateMachineQuery(default, 1, address, new Value([]), IsLinearizable: true);
+            var retirement = leader.Manage(default, new ManageMachine(default, 1, 1, name, MachineAction.Retire), _ => true);
+
+            Assert.Equal(command with { Body = new RefuseCommand(refusal) }, leader.Admit(default, command));
+            Assert.Equal(new StateMachineQueryAnswer(1, new NoSuchStateMachine(refusal)), table.Answer(default, default, query));
+            Assert.Equal(refusal == Refusal.Busy, retirement is MachineManaged { IsDone: false });
+        }
     }
 
     [Fact]

@@ -73,7 +73,7 @@ public sealed class StateMachineTableSpec
         var table = NewTable(isInstalled: false);
 
         Assert.Equal(new NoSuchStateMachine(), Ask(table, 1, 1));
-        Assert.Equal(new NoSuchStateMachine(), Query(table));
+        Assert.Equal(new NoSuchStateMachine(Refusal.Busy), Query(table));
         Assert.Equal(new NoSuchStateMachine(), Ask(Restored(table), 1, 1));
     }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Copies;
@@ -78,9 +79,11 @@ public sealed class RemovalSpec(AllMaps cluster)
     [Fact(DisplayName = "A removal should be held back while a voter may run a release that would misread it")]
     public async Task A_removal_should_wait_for_the_upgrade()
     {
-        var levels = new Queue<int>([2, 2, 3]);
+        var old = new StatusAnswer(1, new NodeId("node-1"), Ballot.Zero, IsLeaderHeard: true, []) { Level = 2 };
+        var levels = new Queue<StatusAnswer>([old with { Health = MemberHealth.Healthy }, old, old, old with { Level = 3 }]);
         var gate = new RemovalGate((_, _) => Task.FromResult(levels.Dequeue()));
 
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => gate.PassAsync("stock", TimeSpan.Zero, default));
         var refused = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => gate.PassAsync("stock", TimeSpan.Zero, default));
         await gate.PassAsync("stock", Patience, default);
         await gate.PassAsync("stock", Patience, default);
