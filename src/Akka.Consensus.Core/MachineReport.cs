@@ -36,6 +36,9 @@ internal sealed record MachineReport(NodeId Node, string Name, StateMachineCondi
     /// <summary>Whether this copy was found to differ, here or on the node that it came from. Its digest is then no vote.</summary>
     public bool IsSuspect { get; init; }
 
+    /// <summary>Whether the node's host lacks a culture or a time zone that the state machine may need.</summary>
+    public bool LacksLocale { get; init; }
+
     /// <summary>The command that the node cannot apply; zero if there is none.</summary>
     public LogIndex StuckAt { get; init; }
 
@@ -61,7 +64,7 @@ internal sealed record MachineReport(NodeId Node, string Name, StateMachineCondi
     public bool IsServing => Condition <= StateMachineCondition.Disputed;
 
     /// <summary>Its largest size in a message, in bytes.</summary>
-    public int Size => WireSize.Of(16, Node.Value, Name, Problem);
+    public int Size => WireSize.Of(17, Node.Value, Name, Problem);
 }
 
 /// <summary>The work of a state machine on this node.</summary>

@@ -6,7 +6,10 @@ public enum StateMachineCondition
     /// <summary>It applies commands and answers.</summary>
     Running,
 
-    /// <summary>It answers, but its state could not be saved. The node keeps its commands since the last save instead.</summary>
+    /// <summary>
+    /// It answers, but its state could not be saved, or was computed without the recorded culture or time zone. The node keeps its commands
+    /// since the last save instead.
+    /// </summary>
     NotSaved,
 
     /// <summary>It answers, but the voters have different states, and no majority has the same.</summary>

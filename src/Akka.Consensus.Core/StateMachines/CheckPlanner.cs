@@ -66,7 +66,10 @@ internal class CheckPlanner(GroupSettings settings, string locale)
     private bool IsCheckDue(TimeSpan now, WatchedMachine machine, VoterReports reports)
     {
         var (own, timeout) = (reports.Own, settings.ElectionTimeout);
-        var backlog = reports.OfVoters.Where(r => r.Condition == StateMachineCondition.Running).Append(own).Max(r => r.Backlog);
+
+        // No check shortens the backlog of a node that keeps its commands for lack of a locale.
+        var backlog = reports.OfVoters.Where(r => r.Condition == StateMachineCondition.Running).Append(own)
+            .Max(r => r.LacksLocale && r.Condition != StateMachineCondition.Running ? 0 : r.Backlog);
         var isPilingUp = own.Load.HasChanged && own.IsServing && own.Digest is not null
             && backlog >= Math.Clamp(own.Bytes, settings.MachineBytes / 16, settings.MachineBytes / 2);
         if (!TrySettle(now, machine, reports, mayWaitForLearners: backlog < settings.MachineBytes / 2))
@@ -75,7 +78,7 @@ internal class CheckPlanner(GroupSettings settings, string locale)
             return true;
         var rested = now - machine.Settled.At - timeout;
         var saveTime = reports.OfVoters.Append(own).Max(r => r.SaveTime);
-        return reports.OfVoters.Any(r => r.Condition == StateMachineCondition.NotSaved)
+        return reports.OfVoters.Any(r => r is { Condition: StateMachineCondition.NotSaved, Digest: null })
             ? rested >= saveTime + (own.Load.HasChanged ? TimeSpan.Zero : TimeoutsToRetry * timeout)
             : own.Load.HasChanged && rested >= RestAfterSave * saveTime;
     }

@@ -72,6 +72,9 @@ internal readonly record struct CallContext(MachineTerms Terms, LogIndex Index =
 /// <param name="Digest">Equal for equal states, even if their bytes differ.</param>
 internal sealed record SavedState(Rope Bytes, long Digest)
 {
+    /// <summary>Whether the instance has used a substitute for a culture or a time zone that its host lacks.</summary>
+    public bool UsesSubstituteLocale { get; init; }
+
     /// <summary>
     /// A digest for bytes of an unknown format: how often each byte occurs. That does not depend on the order in which a hashed collection
     /// was written.
@@ -99,6 +102,12 @@ internal sealed record RegisteredStateMachine(string Name, string Kind, Func<IAp
 
     /// <summary>The version that every node with format 3 has. It is in effect from the first check, without waiting for reports.</summary>
     public int FirstVersion { get; init; } = 1;
+
+    /// <summary>
+    /// Given a <see cref="MachineTerms.Locale"/>, says what this node's host lacks of it, and what to do. Returns null if the host lacks
+    /// nothing, or the state machine is known to need no locale.
+    /// </summary>
+    public Func<string, string?> FindLocaleProblem { get; init; } = _ => null;
 
     /// <summary>Whether the target of a command or a query is this state machine, in any version.</summary>
     public bool IsNamedBy(string target) => Name == target || Name == MachineAddress.Parse(target).Name;

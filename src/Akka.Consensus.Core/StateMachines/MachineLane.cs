@@ -66,6 +66,9 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// </summary>
     public bool IsUnsaved { get; private set; }
 
+    /// <summary>See <see cref="RegisteredStateMachine.FindLocaleProblem"/>. A state machine's locale never changes.</summary>
+    public string? LocaleProblem { get; init; }
+
     /// <summary>How long a call takes.</summary>
     public TimeSpan Cost { get; private set; }
 
@@ -230,19 +233,37 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="ended">The result.</param>
     /// <param name="mayCompact">False if the steps are still needed.</param>
-    public void Receive(TimeSpan now, SaveEnded ended, bool mayCompact)
+    /// <param name="isInDoubt">Whether this node's state was found to differ from another's.</param>
+    public void Receive(TimeSpan now, SaveEnded ended, bool mayCompact, bool isInDoubt)
     {
         if (!Saver.Receive(now, ended) || ended.Saved is not { } saved || !mayCompact)
             return;
 
         // The bytes that were loaded stay: if new code has misread them, the old code can still read them.
-        if (!IsUnsaved && (ended.Frozen.Index <= Copy.Index || Copy.IsUnused))
+        if (!IsUnsaved && (ended.Frozen.Index <= Copy.Index || Copy.IsUnused || !MayReplaceSteps(saved, isInDoubt)))
             return;
         _done -= Copy.Compact(ended.Frozen.Index, ended.Frozen.Terms, saved.Bytes);
         Invariant.Require(_done >= 0, "a saved state includes steps that its runner has not done");
         IsUnsaved = false;
         if (_isSpoiled)
             Rewind();
+    }
+
+    /// <summary>
+    /// A state that was computed without its locale may be wrong. While the steps are kept, a restart on a host with the locale repairs it.
+    /// </summary>
+    private bool MayReplaceSteps(SavedState saved, bool isInDoubt)
+    {
+        if (LocaleProblem is null)
+            return true;
+
+        // The leader refuses commands long before any voter keeps so many. So this is a learner, and the voters do not need its steps.
+        if (Copy.Backlog > 2 * settings.MachineBytes + settings.MaxPendingBytes)
+            return true;
+
+        // A state machine that has never used the substitute most likely needs no locale, and must not come to a halt. That is no proof,
+        // so it keeps its steps until they pile up.
+        return !saved.UsesSubstituteLocale && !isInDoubt && Copy.Backlog >= settings.MachineBytes / 16;
     }
 
     private string SkipAdvice(LogIndex command) => command > Completed

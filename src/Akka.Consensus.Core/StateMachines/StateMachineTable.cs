@@ -180,6 +180,9 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
 
     private MachineLane NewLane(InstalledMachine machine, MachineCopy copy) => machine.Registered is { } known
         ? new MachineLane(machine.Name, copy, () => new MachineRunner(known, report), known.Version, Settings)
+        {
+            LocaleProblem = known.FindLocaleProblem(copy.Terms.Locale),
+        }
         : new MachineLane(machine.Name, copy, newRunner: null, version: 0, Settings);
 
     private MachineRunner StartInline(InstalledMachine machine, ReadOnlyMemory<byte>? saved)

@@ -13,8 +13,8 @@ internal sealed record VoterReports(MachineReport Own, IReadOnlyList<MachineRepo
     public bool All(Func<MachineReport, bool> condition) => OfVoters.Count == Voters && OfVoters.All(condition);
 
     /// <summary>A report whose digest a majority of the voters has; null if there is none.</summary>
-    public MachineReport? FindMajority() => OfVoters.FirstOrDefault(r => r is { Digest: not null, IsSuspect: false }
-        && Comparable(r).Count(other => other.Digest == r.Digest && !other.IsSuspect) > Voters / 2);
+    public MachineReport? FindMajority() => OfVoters.FirstOrDefault(r => r.Digest is not null && IsVote(r)
+        && Comparable(r).Count(other => other.Digest == r.Digest && IsVote(other)) > Voters / 2);
 
     /// <summary>Whether this node's state is running, disputed or differing; null if the reports do not tell.</summary>
     public StateMachineCondition? Judge()
@@ -24,11 +24,24 @@ internal sealed record VoterReports(MachineReport Own, IReadOnlyList<MachineRepo
         var comparable = Comparable(Own).ToList();
         if (comparable.Count == Voters && comparable.TrueForAll(r => r.Digest == digest))
             return StateMachineCondition.Running;
+        if (IsOverruled(Own))
+            return StateMachineCondition.Differs;
         if (FindMajority() is { } majority && comparable.Contains(majority))
             return majority.Digest == digest ? StateMachineCondition.Running : StateMachineCondition.Differs;
         if (Own.IsSuspect || comparable.Count < 2)
             return null;
-        return comparable.Exists(r => r.Digest != digest && !r.IsSuspect) ? StateMachineCondition.Disputed : StateMachineCondition.Running;
+        return comparable.Exists(r => r.Digest != digest && IsVote(r)) ? StateMachineCondition.Disputed : StateMachineCondition.Running;
+    }
+
+    private bool IsVote(MachineReport report) => !report.IsSuspect && !IsOverruled(report);
+
+    /// <summary>Hosts that lack the locale all make the same mistake, so even a majority of them yields to one voter that has it.</summary>
+    private bool IsOverruled(MachineReport report)
+    {
+        if (!report.LacksLocale)
+            return false;
+        var withLocale = Comparable(report).Where(r => !r.LacksLocale && !r.IsSuspect).ToList();
+        return withLocale.Count > 0 && withLocale.TrueForAll(r => r.Digest != report.Digest);
     }
 
     // Code of another version may save the same state in another form.

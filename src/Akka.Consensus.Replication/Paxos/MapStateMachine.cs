@@ -18,7 +18,8 @@ namespace Akka.Consensus.Replication.Paxos;
 /// no history.
 /// </remarks>
 internal sealed class MapStateMachine
-    : IReplicatedStateMachine, IVersionedStateMachine, ISelfFreezing, ISessionStateMachine, IWatchableStateMachine
+    : IReplicatedStateMachine, IVersionedStateMachine, ISelfFreezing, ISessionStateMachine, IWatchableStateMachine,
+        ICultureIndependentStateMachine
 {
     /// <summary>The version with removals, lists, watches, ephemeral keys and increments.</summary>
     public const int CompleteVersion = 2;

@@ -46,7 +46,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     public AdministeredLeader NewProposer()
     {
         var proposer = new Proposer(self, quorum, _limits);
-        var machines = new MachineSupervisor(self, _limits with { HeapBytes = HeapBytes }, MachineLocale.OfProcess)
+        var machines = new MachineSupervisor(self, _limits with { HeapBytes = HeapBytes }, RecordedLocale.OfProcess)
         {
             Registered = registered,
         };

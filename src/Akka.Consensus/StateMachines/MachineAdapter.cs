@@ -7,6 +7,7 @@ namespace Akka.Consensus;
 /// <summary>Lets a replica run an <see cref="IReplicatedStateMachine"/>, with the optional interfaces that it has.</summary>
 internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark? mark) : IApplicationStateMachine
 {
+    private readonly SubstituteLocale _substitute = new();
     private string _locale = "";
 
     public LogIndex? CompletedAtMost => mark?.CompletedAtMost is { } index ? new LogIndex(index) : null;
@@ -14,7 +15,7 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
     public T Within<T>(CallContext context, Func<T> call)
     {
         _locale = context.Terms.Locale;
-        using var locale = MachineLocale.Enter(_locale);
+        using var locale = MachineLocale.Enter(_locale, _substitute);
         (machine as IVersionedStateMachine)?.VersionInEffect = context.Terms.Version;
         (machine as ISessionStateMachine)?.Context = context;
         return context.Index == LogIndex.Zero ? call() : Marked(context.Index.Value, call, context.EnrolledAt);
@@ -39,9 +40,10 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
         var (save, locale) = (Capture(), _locale);
         return () =>
         {
-            using var scope = MachineLocale.Enter(locale);
+            using var scope = MachineLocale.Enter(locale, _substitute);
             var saved = save();
-            return machine is IDigestibleStateMachine own ? saved with { Digest = own.Digest(saved.Bytes.Join()) } : saved;
+            var digest = (machine as IDigestibleStateMachine)?.Digest(saved.Bytes.Join()) ?? saved.Digest;
+            return saved with { Digest = digest, UsesSubstituteLocale = _substitute.IsUsed };
         };
     }
 

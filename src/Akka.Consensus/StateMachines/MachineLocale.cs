@@ -1,73 +1,60 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus;
 
-/// <summary>
-/// The culture and the time zone in which a state machine runs. The log names them, so a command means the same on every voter. They are
-/// those of the first leader, not neutral ones, so that nothing changes for a group whose machines have always agreed.
-/// </summary>
+/// <summary>Runs a state machine in the culture and the time zone that the log names, so a command means the same on every voter.</summary>
 internal readonly struct MachineLocale : IDisposable
 {
-    private const char Separator = ';';
-
-    private static readonly ConcurrentDictionary<string, (CultureInfo Culture, TimeZoneInfo? Zone)> Known = new();
-
     // Null while the process's own zone applies.
     [ThreadStatic]
     private static TimeZoneInfo? _zone;
+
+    // Set while the process's own zone stands in for one that the host lacks.
+    [ThreadStatic]
+    private static SubstituteLocale? _zoneSubstitute;
 
     private readonly CultureInfo? _cultureBefore;
 
     private MachineLocale(CultureInfo? cultureBefore) => _cultureBefore = cultureBefore;
 
-    /// <summary>The locale of this process, as a <see cref="MachineTerms.Locale"/>.</summary>
-    public static string OfProcess =>
-        PlainText.Shorten($"{CultureInfo.CurrentCulture.Name}{Separator}{TimeZoneInfo.Local.Id}", StateMachineLimits.MaxLocaleLength);
-
     /// <summary>Reads and writes local times in the zone of the state machine that this thread runs.</summary>
     public static JsonConverter<DateTime> LocalTimes { get; } = new LocalTimeConverter();
 
     /// <summary>Sets a locale on this thread, until the result is disposed.</summary>
-    public static MachineLocale Enter(string locale)
+    /// <param name="locale">The <see cref="MachineTerms.Locale"/>.</param>
+    /// <param name="substitute">Stands in for what this host lacks of it.</param>
+    public static MachineLocale Enter(string locale, SubstituteLocale substitute)
     {
         if (locale.Length == 0)
             return default;
-        (var culture, _zone) = Known.GetOrAdd(locale, Find);
+        var recorded = RecordedLocale.Of(locale);
+        (_zone, _zoneSubstitute) = (recorded.Zone, recorded.LacksZone ? substitute : null);
         var before = CultureInfo.CurrentCulture;
-        if (before.Name == culture.Name)
+        if (recorded.Gap == CultureGap.None && before.Name == recorded.Culture.Name)
             return default;
+        var culture = recorded.Gap == CultureGap.None ? recorded.Culture : substitute.CultureFor(recorded.Gap);
         CultureInfo.CurrentCulture = culture;
         return new MachineLocale(before);
     }
 
     public void Dispose()
     {
-        _zone = null;
+        (_zone, _zoneSubstitute) = (null, null);
         if (_cultureBefore is { } before)
             CultureInfo.CurrentCulture = before;
     }
 
-    // A machine may lack the data of a culture or a zone. If that changes a state, the digests show it.
-    private static (CultureInfo, TimeZoneInfo?) Find(string locale)
+    /// <summary>The zone of a local time; null for another kind of time, and if the process's own zone applies.</summary>
+    private static TimeZoneInfo? ZoneOf(DateTime time)
     {
-        var parts = locale.Split(Separator, 2);
-        var zone = parts is [_, var id] && id != TimeZoneInfo.Local.Id && TimeZoneInfo.TryFindSystemTimeZoneById(id, out var found)
-            ? found
-            : null;
-        try
-        {
-            return (CultureInfo.GetCultureInfo(parts[0]), zone);
-        }
-        catch (CultureNotFoundException)
-        {
-            return (CultureInfo.InvariantCulture, zone);
-        }
+        if (time.Kind != DateTimeKind.Local)
+            return null;
+        _zoneSubstitute?.NoteUse();
+        return _zone;
     }
 
     /// <summary>System.Text.Json converts a time with an offset into the zone of the process that reads it.</summary>
@@ -98,12 +85,12 @@ internal readonly struct MachineLocale : IDisposable
                 Times.WriteAsPropertyName(writer, value, options);
         }
 
-        private static DateTime InZone(DateTime time) => time.Kind == DateTimeKind.Local && _zone is { } zone
+        private static DateTime InZone(DateTime time) => ZoneOf(time) is { } zone
             ? DateTime.SpecifyKind(TimeZoneInfo.ConvertTimeFromUtc(time.ToUniversalTime(), zone), DateTimeKind.Local)
             : time;
 
         private static DateTimeOffset? WithOffset(DateTime time) =>
-            time.Kind == DateTimeKind.Local && _zone is { } zone && DateTime.SpecifyKind(time, DateTimeKind.Unspecified) is var clock
+            ZoneOf(time) is { } zone && DateTime.SpecifyKind(time, DateTimeKind.Unspecified) is var clock
                 ? new DateTimeOffset(clock, zone.GetUtcOffset(clock))
                 : null;
     }

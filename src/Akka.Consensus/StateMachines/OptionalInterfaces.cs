@@ -42,6 +42,12 @@ public interface IDigestibleStateMachine
     long Digest(ReadOnlyMemory<byte> saved);
 }
 
+/// <summary>
+/// Declares that a state machine's results depend on no culture and no time zone. A node whose host lacks those that the group has recorded
+/// then runs it as usual. Without this interface, that node reports a problem, and keeps the commands that it may have applied wrongly.
+/// </summary>
+public interface ICultureIndependentStateMachine;
+
 /// <summary>A state machine of the library that needs to know its clients' sessions, and its limit.</summary>
 internal interface ISessionStateMachine
 {

@@ -56,6 +56,11 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         return () => (IReplicatedStateMachine)Activator.CreateInstance(found)!;
     }
 
+    private static string? FindLocaleProblem(string name, string locale) => locale.Length > 0 && RecordedLocale.Of(locale).Lack is { } lack
+        ? $"The state machine '{name}' may compute other results here than on the host that installed it. {lack} Then restart the node. "
+            + $"Or implement {nameof(ICultureIndependentStateMachine)}, if the state machine depends on no culture and no time zone."
+        : null;
+
     private static RegisteredStateMachine Register(string name, Func<IReplicatedStateMachine> create, Func<Guid, CrashMark?> openMark)
     {
         if (!StateMachineLimits.IsName(name))
@@ -93,6 +98,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
             {
                 Version = version,
                 FirstVersion = (sample as ISessionStateMachine)?.FirstVersion ?? 1,
+                FindLocaleProblem = sample is ICultureIndependentStateMachine ? _ => null : locale => FindLocaleProblem(name, locale),
             }
             : throw new ConsensusConfigurationException(
                 $"The Kind of {Section}.{name} has {kind.Length} characters, but must have 1 to {StateMachineLimits.MaxKindLength}.");

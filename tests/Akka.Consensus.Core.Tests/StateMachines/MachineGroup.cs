@@ -13,8 +13,8 @@ internal sealed class MachineGroup
 {
     public const string Name = "sum";
     public const long Poison = 100;
+    public const string NoLocale = "The host lacks the locale.";
 
-    private static readonly GroupSettings Settings = new();
     private static readonly ClientId Client = new("c");
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
@@ -24,8 +24,9 @@ internal sealed class MachineGroup
     private TimeSpan _now;
     private long _numbers;
 
-    public MachineGroup(int level = Versions.Fourth)
+    public MachineGroup(int level = Versions.Fourth, GroupSettings? settings = null)
     {
+        Settings = settings ?? new GroupSettings();
         var founded = Membership.Founded([.. "abcd".Select(id => new NodeId($"{id}"))]);
         _membership = founded with
         {
@@ -40,6 +41,8 @@ internal sealed class MachineGroup
         Nodes.ForEach(node => node.Start());
         Pass(seconds: 3);
     }
+
+    public GroupSettings Settings { get; }
 
     public List<Node> Nodes { get; }
 
@@ -93,10 +96,16 @@ internal sealed class MachineGroup
     /// <summary>What the leader lists for a node.</summary>
     public MachineReport ReportOf(Node node) => Nodes[0].Supervisor.Describe(_now).Single(report => report.Node == node.Id);
 
-    public void Pass(int seconds)
+    /// <summary>Why the leader would refuse a command; null if it would admit it.</summary>
+    public Refusal? FindRefusal(string name) =>
+        Nodes[0].Supervisor.Admit(_now, new SessionRequest(new SessionId(1), 1, 0, new ApplyCommand(name, new Value([]))))
+            is SessionRequest { Body: RefuseCommand refused } ? refused.Reason : null;
+
+    public void Pass(int seconds, Action? eachStep = null)
     {
         for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end; _now += Step)
         {
+            eachStep?.Invoke();
             Nodes.ForEach(node => node.Tick());
             while (_messages.TryDequeue(out var deliver))
                 deliver();
@@ -132,6 +141,12 @@ internal sealed class MachineGroup
         /// <summary>What its code subtracts from each command.</summary>
         public long Fee { get; set; }
 
+        /// <summary>Whether its next process runs on a host without the state machine's locale.</summary>
+        public bool LacksLocale { get; set; }
+
+        /// <inheritdoc cref="SavedState.UsesSubstituteLocale"/>
+        public bool UsesSubstitute { get; set; }
+
         /// <summary>It gets no entries after this index.</summary>
         public long KnowsUpTo { get; set; } = long.MaxValue;
 
@@ -143,14 +158,20 @@ internal sealed class MachineGroup
 
         public void Start()
         {
-            var table = new StateMachineTable(new LockTable(TableLimits.Standard), [new(Name, Name, () => new Sum(this))], (_, _) => { })
+            var sum = new RegisteredStateMachine(Name, Name, () => new Sum(this))
             {
+                FindLocaleProblem = _ => LacksLocale ? NoLocale : null,
+            };
+            var settings = group.Settings;
+            var table = new StateMachineTable(new LockTable(TableLimits.Standard), [sum], (_, _) => { })
+            {
+                Settings = settings,
                 Instance = ++group._numbers,
             };
             var sessions = new SessionTable(table);
-            var learner = Core = new Learner(id, group._membership.ToQuorum(), Settings, sessions, new SnapshotTransfer());
-            _replica = new ReplicaRole(id, Settings, learner, sessions, new MachineKeeper(id, Settings, learner, table));
-            Supervisor = new MachineSupervisor(id, Settings, locale: "");
+            var learner = Core = new Learner(id, group._membership.ToQuorum(), settings, sessions, new SnapshotTransfer());
+            _replica = new ReplicaRole(id, settings, learner, sessions, new MachineKeeper(id, settings, learner, table));
+            Supervisor = new MachineSupervisor(id, settings, locale: "");
             _jobs.Clear();
             if (_stored is not null)
                 _replica.Recover(_stored);
@@ -218,6 +239,12 @@ internal sealed class MachineGroup
         public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => Save();
 
         public ReadOnlyMemory<byte> Save() => BitConverter.GetBytes(_sum);
+
+        public Func<SavedState> Freeze()
+        {
+            var saved = new SavedState(Save(), Digest: _sum) { UsesSubstituteLocale = node.UsesSubstitute };
+            return () => saved;
+        }
 
         public void Restore(ReadOnlyMemory<byte> saved) => _sum = BitConverter.ToInt64(saved.Span);
     }

@@ -60,13 +60,15 @@ internal static class OracleRules
         ["A1"] = "whatever a state machine does, a bystander keeps its lock, and waits less than an election timeout for a free one",
         ["A2"] = "each answer and each saved state of the map is that of the reference, unless its node computes otherwise; no skip "
             + "takes back a result or an answer to a query that any member has sent",
-        ["A3"] = "a correct copy is flagged only if a majority of the voters is wrong, and is in dispute only with a wrong voter",
+        ["A3"] = "a correct copy is flagged only if a majority of the voters is wrong, and is in dispute only with a wrong voter; "
+            + "voters that lack the locale count for neither against a voter that has it",
         ["A4"] = "a copy that is flagged as differing computes no answer",
         ["A5"] = "code never gets a command that needs a later version; a version takes effect only when every voter has it",
         ["A6"] = "once a state machine is known to be slow, a command that is admitted waits less than two election timeouts",
         ["A7"] = "a saved state, and the commands that a voter keeps beside it, stay within their limits; until it has caught up after "
             + "a start, it may also keep the log since its snapshot",
         ["A8"] = "a restarted node is not ready before its state machine has all that a query had seen before the restart",
+        ["A9"] = "no snapshot has a state that was computed without its locale in place of the commands",
 
         // Transactions
         ["AC1"] = "all participants that decide agree",

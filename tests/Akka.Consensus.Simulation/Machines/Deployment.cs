@@ -58,6 +58,7 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
     {
         Trouble.Missing or Trouble.Abandoned => [],
         Trouble.RollOut or Trouble.RollBack => [.. sound.Select(machine => On(node, machine with { Version = 1 }))],
+        Trouble.LacksLocale => [.. sound.Select(machine => On(node, machine with { FindLocaleProblem = _ => "It lacks the locale." }))],
         _ => [.. sound.Select(machine => On(node, machine))],
     };
 
@@ -72,7 +73,7 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
         world.Trace.Note(string.Join(", ", nodes.Select(n => n.Name)), $"the trouble begins: {plan.Trouble}");
         if (plan.Trouble == Trouble.RollOut)
             redeploy?.Invoke(nodes, Cure);
-        else if (plan.Trouble is Trouble.Missing or Trouble.Abandoned or Trouble.RollBack)
+        else if (plan.Trouble is Trouble.Missing or Trouble.Abandoned or Trouble.RollBack or Trouble.LacksLocale)
             redeploy?.Invoke(nodes, Afflict);
         else
             _afflicted.UnionWith(nodes);

@@ -19,6 +19,7 @@ namespace Akka.Consensus.Simulation.Machines;
 /// Checks that nothing is silently wrong. A2: every answer and every saved state of the map is the reference's, and no skip takes back a
 /// result that was sent. A3: no copy is flagged without differing. A4: a flagged copy computes no answer. In a calm run also A5 to A8: a
 /// version waits for every voter, the lag and the sizes stay bounded, and a restarted node is not ready before it has caught up.
+/// A9: a state that was computed without its locale never replaces the commands.
 /// </summary>
 internal sealed class MachineChecker : Observer
 {
@@ -109,6 +110,14 @@ internal sealed class MachineChecker : Observer
             _owed[role] = _queriedUpTo;
     }
 
+    public override void Saving(RoleHost role, Snapshot snapshot)
+    {
+        if (_deployment.Plan.Trouble == Trouble.LacksLocale && IsChecked(role.Node)
+            && MachineOf(role, MapRequests.Name)?.Lane?.Copy is { Saved: { } saved, Index: var at }
+            && !saved.Join().Span.SequenceEqual(History.At(at).Save()))
+            _world.Violate("A9", $"{role.Name} has replaced the commands up to {at} by a wrong state");
+    }
+
     public override void Stepped(RoleHost role) => _flagged = null;
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
@@ -175,7 +184,9 @@ internal sealed class MachineChecker : Observer
         var voters = LeaderOf(from).Membership.Voters;
         var wrong = _deployment.Tainted.Count(node => voters.Contains(node.Id));
         var needed = verdict.Condition == StateMachineCondition.Differs ? voters.Length / 2 + 1 : 1;
-        if (!_world.IsExcused(Excuse.WrongVotersOutvoteACopy, wrong >= needed))
+        var prevails = _deployment.Plan.Trouble == Trouble.LacksLocale && voters.Contains(from.Node.Id)
+            && _deployment.TroubleOf(from.Node) == Trouble.None;
+        if (!_world.IsExcused(Excuse.WrongVotersOutvoteACopy, wrong >= needed && !prevails))
             _world.Violate("A3", $"{from.Name} has the right state, {wrong} of {voters.Length} voters have not, and it finds {verdict}");
     }
 

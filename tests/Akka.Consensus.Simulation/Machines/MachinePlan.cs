@@ -46,6 +46,9 @@ internal enum Trouble
 
     /// <summary>Each process takes its own time for <see cref="MapRequests.Heavy"/>, or fails in it, or never returns from it.</summary>
     Uneven,
+
+    /// <summary>Nodes move to hosts that lack the map's locale, and compute otherwise there.</summary>
+    LacksLocale,
 }
 
 /// <summary>The randomly drawn parameters of the application's state machines in a run. Times are in microseconds.</summary>
@@ -86,7 +89,7 @@ internal sealed record MachinePlan(Trouble Trouble, bool IsEverywhere, long From
 
     public static MachinePlan Draw(Prng random, Trouble trouble) => new(trouble,
         IsEverywhere: trouble is Trouble.Large or Trouble.Abandoned or Trouble.RollOut or Trouble.Uneven
-            || (trouble is Trouble.Slow or Trouble.Unsavable or Trouble.Missing && random.Percent(60)),
+            || (trouble is Trouble.Slow or Trouble.Unsavable or Trouble.Missing or Trouble.LacksLocale && random.Percent(60)),
         From: random.Between(1, Settled), Cost: random.Pick([5 * Ms, SlowestCall]),
         MachineBytes: trouble == Trouble.Large ? 2 * KiB : random.Pick([8 * KiB, 64 * KiB, new GroupSettings().MachineBytes]),
         InlineSnapshotBytes: random.Pick([0, KiB, new GroupSettings().InlineSnapshotBytes]));

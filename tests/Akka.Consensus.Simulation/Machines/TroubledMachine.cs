@@ -14,6 +14,7 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
     private readonly CompletionMark _mark = deployment.MarkOf(node, code.Name);
     private MachineTerms _terms = MachineTerms.None;
     private LogIndex _index;
+    private bool _usesSubstitute;
 
     public LogIndex? CompletedAtMost => _mark.CompletedAtMost;
 
@@ -40,6 +41,13 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
 
         if (isMap && trouble == Trouble.Differs && deployment.Tainted.Add(node))
             _sound.Apply(MapRequests.Stray.Bytes);
+
+        if (isMap && IsInLane && !_usesSubstitute && code.FindLocaleProblem(_terms.Locale) is not null)
+        {
+            _usesSubstitute = true;
+            deployment.Tainted.Add(node);
+            _sound.Apply(MapRequests.Stray.Bytes);
+        }
 
         var isPoison = isMap && command.Span.SequenceEqual(MapRequests.Poison.Bytes.Span);
         if (isPoison && deployment.RejectsPoison)
@@ -78,7 +86,7 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
     public Func<SavedState> Freeze()
     {
         var save = _sound.Freeze();
-        return () => Saving(save);
+        return () => Saving(save) with { UsesSubstituteLocale = _usesSubstitute };
     }
 
     private T Saving<T>(Func<T> save)

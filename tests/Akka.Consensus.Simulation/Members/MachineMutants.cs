@@ -47,6 +47,13 @@ internal sealed class DigestsMisjudged(Func<VoterReports, StateMachineCondition?
     public static DigestsMisjudged AcrossChecks { get; } =
         new(all => (all with { OfVoters = [.. all.OfVoters.Select(r => r with { Checked = all.Own.Checked })] }).Judge());
 
+    /// <summary>Those of voters that lack the locale count like any other.</summary>
+    public static DigestsMisjudged WithoutLocales { get; } = new(all => (all with
+    {
+        Own = all.Own with { LacksLocale = false },
+        OfVoters = [.. all.OfVoters.Select(r => r with { LacksLocale = false })],
+    }).Judge());
+
     public override MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) => new Wrong(self, settings, judge);
 
     private sealed class Wrong(NodeId self, GroupSettings settings, Func<VoterReports, StateMachineCondition?> judge)
@@ -54,6 +61,15 @@ internal sealed class DigestsMisjudged(Func<VoterReports, StateMachineCondition?
     {
         protected override StateMachineCondition? Judge(VoterReports reports) => judge(reports);
     }
+}
+
+/// <summary>A node that lacks the locale saves its state as any other does.</summary>
+internal sealed class LocaleIgnored : MembersCores
+{
+    public override StateMachineTable NewMachines(IRequestStateMachine locks, NodeMachines machines) =>
+        base.NewMachines(locks, machines with { Registered = [.. machines.Registered.Select(Unaware)] });
+
+    private static RegisteredStateMachine Unaware(RegisteredStateMachine machine) => machine with { FindLocaleProblem = _ => null };
 }
 
 /// <summary>A copy that is known to differ goes on answering.</summary>

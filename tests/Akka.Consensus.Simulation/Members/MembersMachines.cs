@@ -91,7 +91,8 @@ internal sealed class MembersMachines
         _deployment.RejectsPoison = !Plan.IsCalm && Plan.Trouble is Trouble.PoisonFails or Trouble.PoisonHangs;
         if (_deployment.RejectsPoison)
             Redeploy([.. World.Nodes], _deployment.Cure);
-        else if (Plan.Trouble is Trouble.Hangs or Trouble.Missing or Trouble.RollOut or Trouble.RollBack or Trouble.Uneven)
+        else if (Plan.Trouble is Trouble.Hangs or Trouble.Missing or Trouble.RollOut or Trouble.RollBack or Trouble.Uneven
+            or Trouble.LacksLocale)
             Redeploy(afflicted, _deployment.Cure);
         else
             afflicted.ForEach(_deployment.Cure);

@@ -20,7 +20,7 @@ internal sealed class MembersSubject : Subject
         FleetRun.Quorum, FleetRun.Sessions, FleetRun.Probation, FleetRun.Drills, FleetRun.Learners, FleetRun.Settles,
         FleetRun.GivesUp, FleetRun.Leaving, Liveness.Rule(FleetRun.Replaced), Liveness.Rule(FleetRun.Grants), FleetRun.Tolerance, "L10",
         FleetBank.Decided, FleetBank.Cleared,
-        "A1", "A2", "A3", "A4", "A5", "A6", "A7", "A8",
+        "A1", "A2", "A3", "A4", "A5", "A6", "A7", "A8", "A9",
         Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
     ];
 
@@ -90,6 +90,8 @@ internal sealed class MembersSubject : Subject
         New("commands kept without a limit", new MachineBytesIgnored(), Trouble.Unsavable, "A7"),
         New("digests never compared", DigestsMisjudged.Never, Trouble.Differs, Liveness.Rule(MembersMachines.Flagged)),
         New("digests of different checks compared", DigestsMisjudged.AcrossChecks, Trouble.None, "A3"),
+        New("state without its locale made final", new LocaleIgnored(), Trouble.LacksLocale, "A9"),
+        New("voters without the locale outvote", DigestsMisjudged.WithoutLocales, Trouble.LacksLocale, "A3"),
         New("copy that differs answers", new DifferingCopyAnswers(), Trouble.Differs, "A4"),
         New("version of one voter in effect", new VersionOfOneVoter(), Trouble.RollOut, "A5"),
         New("command applied before its version", new VersionNotAwaited(), Trouble.RollOut, "A5"),

@@ -185,6 +185,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
                 new VoterStatus(new NodeId("node-2"), false, null, false)]),
         new StatusAnswer(3, new NodeId("node-1"), Ballot, IsLeaderHeard: true, []) { Machines = [Report], CannotSnapshot = true },
         new MachineReports([Report, Report with { Digest = null }]),
+        new MachineReports([Report with { LacksLocale = true }]),
         new StateMachineQueryAnswer(8, new NoSuchStateMachine(Refusal.Full)),
         new ManageMachine(new ClientId("host/1"), 1, 2, "counter", MachineAction.Repair) { Index = new(3), Source = new NodeId("node-1") },
         new MachineManaged(1, IsDone: true),

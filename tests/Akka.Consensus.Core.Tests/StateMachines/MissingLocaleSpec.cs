@@ -1,0 +1,137 @@
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.StateMachines;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.StateMachines;
+
+/// <summary>Members restart on hosts that lack the culture or the time zone of a state machine.</summary>
+public sealed class MissingLocaleSpec
+{
+    // A step takes about 130 bytes, so a sixteenth of the limit is about eight steps.
+    private static readonly GroupSettings Settings = new() { MachineBytes = 16 * 1024, MaxPendingBytes = 1024, SnapshotInterval = 3 };
+
+    private readonly MachineGroup _group = new(settings: Settings);
+
+    [Theory]
+    [InlineData(true, 40, StateMachineCondition.NotSaved)]
+    [InlineData(false, 2, StateMachineCondition.Running)]
+    public void A_return_to_the_former_hosts_should_repair_the_state(bool usesSubstitute, int commands, StateMachineCondition condition)
+    {
+        _group.Add(1000);
+        Move(_group.Nodes, usesSubstitute, fee: 7);
+        Add(commands);
+        Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Equal(condition, report.Condition));
+        Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Contains(MachineGroup.NoLocale, report.Problem));
+
+        Return();
+
+        Assert.Equal([1000 + 10 * (commands + 1)], Sums());
+        Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Empty(report.Problem));
+    }
+
+    [Fact]
+    public void A_state_machine_that_uses_no_locale_should_never_be_refused()
+    {
+        Move(_group.Nodes, usesSubstitute: false, fee: 0);
+
+        Add(400);
+
+        Assert.Null(_group.FindRefusal(MachineGroup.Name));
+        Assert.All(_group.Nodes, node => Assert.InRange(_group.ReportOf(node).Backlog, 0, Settings.MachineBytes / 8));
+    }
+
+    [Fact]
+    public void Commands_should_be_refused_at_the_limit_and_an_idle_group_should_write_nothing()
+    {
+        Move(_group.Nodes, usesSubstitute: true, fee: 0);
+        Add(130);
+        var entries = _group.Log.Count;
+
+        _group.Pass(seconds: 60);
+
+        Assert.Equal((Refusal.Full, entries), (_group.FindRefusal(MachineGroup.Name), _group.Log.Count));
+    }
+
+    [Fact]
+    public void Kept_commands_should_not_make_the_checks_more_frequent()
+    {
+        Move(_group.Nodes, usesSubstitute: true, fee: 0);
+        Add(20);
+        var checks = _group.Log.OfType<CheckMachine>().Count();
+
+        for (var second = 0; second < 10; second++)
+            _group.Pass(seconds: 1, eachStep: () => _group.Add(1));
+
+        Assert.InRange(_group.Log.OfType<CheckMachine>().Count() - checks, 1, 10);
+    }
+
+    [Fact]
+    public void A_learner_should_keep_a_bounded_number_of_commands()
+    {
+        Move([_group.Learner], usesSubstitute: true, fee: 0);
+
+        Add(600);
+
+        Assert.InRange(_group.ReportOf(_group.Learner).Backlog, 0, 3 * Settings.MachineBytes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_voter_with_the_locale_should_prevail_over_a_majority_without_it(bool usesSubstitute)
+    {
+        Move(_group.Nodes[1..3], usesSubstitute, fee: 7);
+        Add(2);
+        Add(30);
+        Assert.Equal(
+            [StateMachineCondition.Running, StateMachineCondition.Differs, StateMachineCondition.Differs, StateMachineCondition.Running],
+            _group.Nodes.Select(node => _group.ReportOf(node).Condition));
+
+        Return();
+
+        Assert.Equal([330], Sums());
+        Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Empty(report.Problem));
+    }
+
+    private void Move(List<MachineGroup.Node> nodes, bool usesSubstitute, long fee)
+    {
+        foreach (var node in nodes)
+        {
+            (node.LacksLocale, node.UsesSubstitute, node.Fee) = (true, usesSubstitute, fee);
+            node.Start();
+        }
+
+        _group.Pass(seconds: 3);
+    }
+
+    private void Return()
+    {
+        foreach (var node in _group.Nodes)
+        {
+            (node.LacksLocale, node.UsesSubstitute, node.Fee) = (false, false, 0);
+            node.Start();
+        }
+
+        _group.Pass(seconds: 5);
+    }
+
+    private void Add(int commands)
+    {
+        for (var i = 1; i <= commands; i++)
+        {
+            _group.Add(10);
+            if (i % 10 == 0)
+                _group.Pass(seconds: 1);
+        }
+
+        _group.Pass(seconds: 3);
+    }
+
+    /// <summary>The different answers of the members to one more command.</summary>
+    private IEnumerable<long> Sums()
+    {
+        _group.Answers.Clear();
+        Add(1);
+        return _group.Answers.Cast<CommandResult>().Select(answer => BitConverter.ToInt64(answer.Result.Bytes.Span)).Distinct();
+    }
+}
