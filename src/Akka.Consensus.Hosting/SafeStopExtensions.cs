@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Hosting;
@@ -15,18 +16,20 @@ public static class SafeStopExtensions
     /// learners needs it less, because a voter hands its vote to one anyway. SIGINT ends the delay.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="timeout">The longest delay, at most one day. <c>HostOptions.ShutdownTimeout</c> is raised by as much.</param>
+    /// <param name="timeout">The longest delay, at most one day. <c>HostOptions.ShutdownTimeout</c> is raised by as much, but workers do
+    /// not get that time.</param>
     /// <exception cref="ArgumentOutOfRangeException">The timeout is negative, or longer than a day.</exception>
     public static IServiceCollection AddConsensusSafeStop(this IServiceCollection services, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, Longest);
-        services.PostConfigure<HostOptions>(host =>
+        services.TryAddSingleton<RaisedTimeout>();
+        services.AddOptions<HostOptions>().PostConfigure<RaisedTimeout>((host, raised) =>
         {
             // A longer one suffices, and may be the longest that a timer accepts.
             if (host.ShutdownTimeout >= TimeSpan.Zero && host.ShutdownTimeout < 2 * Longest)
-                host.ShutdownTimeout += timeout;
+                raised.Raise(host, timeout);
         });
         return services.AddHostedService(provider => new SafeStopService(provider.GetRequiredService<ActorSystem>, timeout));
     }

@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Akka.Consensus.Hosting;
 
@@ -52,12 +51,11 @@ public static class WorkerExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentException.ThrowIfNullOrEmpty(name);
         services.AddReplicatedLocks().TryAddScoped<TWorker>();
-        services.TryAddSingleton<WorkerCancellation>();
+        services.TryAddSingleton(provider => new WorkerCancellation(RaisedTimeout.WithoutSafeStop(provider)));
 
         // AddHostedService would keep only the first service of this type.
         return services.AddSingleton<IHostedService>(provider => new WorkerService(name, provider.GetRequiredService<IReplicatedLocks>,
             locks => prepare(provider, locks), provider.GetRequiredService<ILogger<TWorker>>(),
-            (provider.GetService<IOptions<HostOptions>>()?.Value ?? new HostOptions()).ShutdownTimeout,
             provider.GetRequiredService<WorkerCancellation>()));
     }
 

@@ -12,10 +12,9 @@ namespace Akka.Consensus.Hosting;
 /// <param name="resolve">Returns the locks, once the ActorSystem has started.</param>
 /// <param name="prepare">Returns the loop. Throws if it can never run.</param>
 /// <param name="log">The worker's log.</param>
-/// <param name="shutdownTimeout">The host's shutdown timeout.</param>
 /// <param name="cancellation">Shared by the workers of the host.</param>
 internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
-    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log, TimeSpan shutdownTimeout, WorkerCancellation cancellation)
+    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log, WorkerCancellation cancellation)
     : IHostedLifecycleService, IDisposable
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
@@ -40,7 +39,7 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
         if (locks is ReplicatedLocks { System: { } system } ofSystem)
         {
             ofSystem.Shutdown.KeepOpenUntil(() => _running);
-            WorkerShutdown.Register(system, StoppingAsync, shutdownTimeout, _isInWorker);
+            WorkerShutdown.Register(system, () => StoppingAsync(CancellationToken.None), _isInWorker);
         }
 
         return Task.CompletedTask;
@@ -48,8 +47,7 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        Task ended = Task.WhenAny(Task.WhenAll(_stop.CancelAsync(), _running), _late.Task);
-        cancellation.CancelAll();
+        Task ended = Task.WhenAny(Task.WhenAll(_stop.CancelAsync(), _running), _late.Task, cancellation.CancelAll());
         await ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_running.IsCompleted && _late.TrySetResult())
             WorkerLog.Late(log, name);

@@ -6,17 +6,12 @@ namespace Akka.Consensus.Hosting;
 internal static class WorkerShutdown
 {
     /// <param name="system">The ActorSystem whose session holds the worker's lock.</param>
-    /// <param name="stop">Cancels the worker, and waits until it has ended or the token is cancelled. Never throws.</param>
-    /// <param name="timeout">The host's shutdown timeout.</param>
+    /// <param name="stop">Cancels the worker, and waits until it has ended or its time is up. Never throws.</param>
     /// <param name="isInWorker">True in the worker's own flow of control.</param>
-    public static void Register(ActorSystem system, Func<CancellationToken, Task> stop, TimeSpan timeout, AsyncLocal<bool> isInWorker)
+    public static void Register(ActorSystem system, Func<Task> stop, AsyncLocal<bool> isInWorker)
     {
         var shutdown = CoordinatedShutdown.Get(system);
-        var stopping = new Lazy<Task>(async () =>
-        {
-            using var limit = new CancellationTokenSource(timeout);
-            await stop(limit.Token).ConfigureAwait(false);
-        });
+        var stopping = new Lazy<Task>(stop);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "consensus-cancel-worker", () =>
         {
             _ = stopping.Value;

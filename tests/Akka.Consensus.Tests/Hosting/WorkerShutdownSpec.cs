@@ -63,6 +63,42 @@ public sealed class WorkerShutdownSpec
         _worker.MayEnd.SetResult();
     }
 
+    [Theory]
+    [InlineData("host")]
+    [InlineData("down")]
+    [InlineData("terminate")]
+    public async Task A_stuck_worker_should_not_get_the_time_of_a_safe_stop(string how)
+    {
+        using var host = await StartAsync("akka.consensus.client.leave-timeout = 200ms", TimeSpan.FromMilliseconds(50),
+            services => services.AddConsensusSafeStop(TimeSpan.FromHours(1)));
+        await _worker.Term.Task.WaitAsync(Patience);
+
+        var stopped = Task.WhenAll(StopAsync(host, how), host.System().WhenTerminated).WaitAsync(Patience);
+
+        // Disposing of the host would wait for the worker too.
+        await stopped.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        _worker.MayEnd.SetResult();
+        await stopped;
+    }
+
+    [Theory]
+    [InlineData(30, 1, null, 30)]
+    [InlineData(30, 2, null, 30)]
+    [InlineData(0, 1, null, 0)]
+    [InlineData(30, 1, 70, 70)]
+    public void The_workers_should_have_the_timeout_that_the_application_has_set(int given, int safeStops, int? replaced, int expected)
+    {
+        var services = new ServiceCollection().AddLeaderWorker<Worker>("lead");
+        for (var i = 0; i < safeStops; i++)
+            services.AddConsensusSafeStop(TimeSpan.FromMinutes(1));
+        services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(given));
+        if (replaced is { } seconds)
+            services.PostConfigure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(seconds));
+        using var provider = services.BuildServiceProvider();
+
+        Assert.Equal(TimeSpan.FromSeconds(expected), RaisedTimeout.WithoutSafeStop(provider));
+    }
+
     [Fact]
     public async Task A_slow_worker_should_not_delay_the_cancellation_of_another()
     {
@@ -109,10 +145,13 @@ public sealed class WorkerShutdownSpec
         };
     }
 
-    private async Task<IHost> StartAsync(string hocon, TimeSpan shutdownTimeout)
+    private async Task<IHost> StartAsync(string hocon, TimeSpan shutdownTimeout, Action<IServiceCollection>? more = null)
     {
-        var host = TestHost.Create(akka => akka.WithConsensusForDevelopment().AddHocon(hocon, HoconAddMode.Prepend), services => services
-            .AddSingleton(_worker).AddLeaderWorker<Worker>("lead").Configure<HostOptions>(o => o.ShutdownTimeout = shutdownTimeout));
+        var host = TestHost.Create(akka => akka.WithConsensusForDevelopment().AddHocon(hocon, HoconAddMode.Prepend), services =>
+        {
+            services.AddSingleton(_worker).AddLeaderWorker<Worker>("lead").Configure<HostOptions>(o => o.ShutdownTimeout = shutdownTimeout);
+            more?.Invoke(services);
+        });
         await host.StartAsync();
         await UntilAsync(() => Cluster.Cluster.Get(host.System()).SelfMember.Status == Cluster.MemberStatus.Up);
         return host;
