@@ -9,6 +9,9 @@ namespace Akka.Consensus.Tests.Clustering;
 /// <param name="renamed">Each type's assembly, and its name in the namespace of that name. A slash precedes a nested type.</param>
 internal sealed class AlteredAkka(params (string Assembly, string Type)[] renamed) : AssemblyLoadContext(nameof(AlteredAkka))
 {
+    /// <summary>The version that the copy of the assembly Akka reports; null for its own.</summary>
+    public Version? Version { get; init; }
+
     /// <summary>Runs the copy of a static method.</summary>
     public Task RunAsync(Func<Task> scenario)
     {
@@ -24,14 +27,16 @@ internal sealed class AlteredAkka(params (string Assembly, string Type)[] rename
         if (name.StartsWith("xunit", StringComparison.Ordinal) || !File.Exists(path))
             return null;
         var types = renamed.Where(type => type.Assembly == name).Select(type => $"{name}.{type.Type}").ToList();
-        return types.Count == 0 ? LoadFromAssemblyPath(path) : LoadRenaming(path, types);
+        var version = name == "Akka" ? Version : null;
+        return types.Count == 0 && version is null ? LoadFromAssemblyPath(path) : LoadAltered(path, types, version);
     }
 
-    private Assembly LoadRenaming(string path, List<string> types)
+    private Assembly LoadAltered(string path, List<string> types, Version? version)
     {
         using var resolver = new DefaultAssemblyResolver();
         resolver.AddSearchDirectory(AppContext.BaseDirectory);
         using var module = ModuleDefinition.ReadModule(path, new ReaderParameters { AssemblyResolver = resolver });
+        module.Assembly.Name.Version = version ?? module.Assembly.Name.Version;
         foreach (var name in types)
         {
             var type = module.GetType(name);
