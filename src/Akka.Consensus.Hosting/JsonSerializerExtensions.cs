@@ -12,6 +12,9 @@ public static class JsonSerializerExtensions
 {
     private const int LastOfAkka = 40;
 
+    // Akka.NET 1.6 uses further ids. Release 0.7 has accepted them, so journals may have them.
+    private const int LastReservedByAkka = 100;
+
     // Akka.Consensus.Replication registers its serializer only when the maps start.
     private const int OfMaps = 2712;
 
@@ -19,10 +22,11 @@ public static class JsonSerializerExtensions
     /// Binds System.Text.Json to the types that implement a marker interface. The serializer reads no other type, so it can be combined
     /// with <see cref="HardeningExtensions.WithHardenedSerialization"/>. A type is stored under its simple name, or under its
     /// <see cref="JsonManifestAttribute"/>. The host fails to start if two types have the same name, or if the identifier is taken.
+    /// Members can be of the types <see cref="IActorRef"/>, <see cref="ActorPath"/> and <see cref="Address"/>.
     /// </summary>
     /// <typeparam name="TMarker">The marker interface. Generic types that implement it cannot be serialized.</typeparam>
     /// <param name="builder">The ActorSystem's builder.</param>
-    /// <param name="identifier">The serializer's id. Journals store it, so never change it. 0 to 40, 2711 and 2712 are reserved.</param>
+    /// <param name="identifier">The serializer's id. Journals store it, so never change it. 0 to 100, 2711 and 2712 are reserved.</param>
     /// <param name="options">Null for the defaults of System.Text.Json. Later releases must still read what these options write.</param>
     /// <param name="assemblies">Further assemblies with such types. The marker's own assembly is always searched.</param>
     public static AkkaConfigurationBuilder WithJsonSerializer<TMarker>(this AkkaConfigurationBuilder builder, int identifier,
@@ -36,15 +40,29 @@ public static class JsonSerializerExtensions
             throw new ConsensusConfigurationException($"{marker} is not an interface. Pass a marker interface to WithJsonSerializer.");
         if (identifier is (>= 0 and <= LastOfAkka) or ConsensusSerializer.Id or OfMaps)
         {
-            throw new ConsensusConfigurationException($"The serializer id {identifier} for {marker} is reserved. Akka.NET uses 0 to "
-                + $"{LastOfAkka}, and Akka.Consensus uses {ConsensusSerializer.Id} and {OfMaps}. Choose another id, such as 7001.");
+            throw new ConsensusConfigurationException($"The serializer id {identifier} for {marker} is reserved. Akka.NET reserves 0 to "
+                + $"{LastReservedByAkka}, and Akka.Consensus uses {ConsensusSerializer.Id} and {OfMaps}. Choose another id, such as 7001.");
         }
 
         var manifests = new JsonManifests(marker, assemblies);
         var copy = options is null ? JsonSerializerOptions.Default : new JsonSerializerOptions(options);
         return builder
             .WithCustomSerializer($"json-{identifier}", [marker], system => new MarkedJsonSerializer(system, identifier, manifests, copy))
-            .StartActors((system, _) => RequireNoClash((ExtendedActorSystem)system, identifier, manifests));
+            .StartActors((system, _) =>
+            {
+                RequireNoClash((ExtendedActorSystem)system, identifier, manifests);
+                WarnIfReserved(system, identifier, marker);
+            });
+    }
+
+    private static void WarnIfReserved(ActorSystem system, int identifier, Type marker)
+    {
+        if (identifier is > LastOfAkka and <= LastReservedByAkka)
+        {
+            system.ConsensusLog().Warning("The serializer id {0} for {1} may clash with a serializer of Akka.NET 1.6, because Akka.NET "
+                + "reserves 0 to {2}. If no journal or running node uses this id yet, choose another, such as 7001. Otherwise keep it, "
+                + "because the data cannot be read under another id.", identifier, marker, LastReservedByAkka);
+        }
     }
 
     /// <summary>Akka lets one serializer replace another, and which one wins can differ between processes.</summary>

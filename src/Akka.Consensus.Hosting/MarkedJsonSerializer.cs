@@ -10,6 +10,10 @@ namespace Akka.Consensus.Hosting;
 internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int identifier, JsonManifests manifests,
     JsonSerializerOptions options) : SerializerWithStringManifest(system)
 {
+    // The first converter that matches is used, so those of the application keep their precedence.
+    private readonly JsonSerializerOptions _options =
+        new(options) { Converters = { new ActorRefConverter(system), new ActorPathConverter() } };
+
     public override int Identifier => identifier;
 
     public JsonManifests Manifests => manifests;
@@ -22,7 +26,7 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
         try
         {
             // The digests of requests depend on these bytes. The overload with a type would omit the $type of a polymorphic value.
-            return JsonSerializer.SerializeToUtf8Bytes(obj, options);
+            return JsonSerializer.SerializeToUtf8Bytes(obj, _options);
         }
         catch (Exception failure)
         {
@@ -35,7 +39,7 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
         var type = manifests.TypeOf(manifest);
         try
         {
-            return JsonSerializer.Deserialize(bytes, type, options) ?? throw new JsonException("The value is null.");
+            return JsonSerializer.Deserialize(bytes, type, _options) ?? throw new JsonException("The value is null.");
         }
         catch (Exception failure)
         {

@@ -103,6 +103,23 @@ public sealed class JsonSerializerSpec
             .WithCustomSerializer("old", [], system => new HandWrittenSerializer(system)), "HandWritten");
     }
 
+    [Theory]
+    [InlineData(41, 1)]
+    [InlineData(100, 1)]
+    [InlineData(101, 0)]
+    [InlineData(-41, 0)]
+    public async Task An_id_that_Akka_reserves_for_later_should_work_with_a_warning(int identifier, int warnings)
+    {
+        var port = FreePorts.Take(1);
+        await using var host = await LoggedHost.StartAsync(port, port, akka => akka.WithJsonSerializer<IData>(identifier));
+
+        host.System.EventStream.Publish(new Event.Info(nameof(JsonSerializerSpec), GetType(), "started"));
+        await UntilAsync(() => host.Infos.Contains("started"));
+
+        Assert.Equal(warnings, host.Warnings.Count(line => line.Contains($"serializer id {identifier} ", StringComparison.Ordinal)));
+        Assert.Equal(identifier, Operations.Write((ExtendedActorSystem)host.System, new Card(7)).Serializer);
+    }
+
     [Fact]
     public async Task The_checks_of_operations_should_find_lost_and_unknown_members_but_accept_a_rename()
     {
