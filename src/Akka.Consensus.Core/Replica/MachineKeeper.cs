@@ -174,8 +174,8 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
         if (machine.Lane is not { } lane || _caughtUp.Contains(machine.Name))
             return report;
 
-        // Waiting does not help a state machine that is broken, and must not keep a rollout from fixing it.
-        if (!HasCaughtUp(lane))
+        // Waiting does not help a state machine that is broken, and must not keep a rollout from fixing it. A repair starts it again.
+        if (!report.IsServing || !HasCaughtUp(lane))
             return report with { IsCatchingUp = report.IsServing };
         _caughtUp.Add(machine.Name);
         return report;

@@ -93,6 +93,10 @@ internal sealed class MachineGroup
         return ask();
     }
 
+    public void Repair(Node source) =>
+        Nodes[0].Supervisor.Manage(_now, new ManageMachine(Client, 1, ++_numbers, Name, MachineAction.Repair) { Source = source.Id },
+            Propose);
+
     /// <summary>What the leader lists for a node.</summary>
     public MachineReport ReportOf(Node node) => Nodes[0].Supervisor.Describe(_now).Single(report => report.Node == node.Id);
 
@@ -213,6 +217,10 @@ internal sealed class MachineGroup
                     break;
                 case MachineReports reports when group.Nodes.Find(node => node.Id == effect.To.Node) is { } to:
                     group._messages.Enqueue(() => to.Run(effects => to.Supervisor.Receive(group._now, id, reports, effects)));
+                    break;
+                case FetchSnapshot or SnapshotChunk when group.Nodes.Find(node => node.Id == effect.To.Node) is { } to:
+                    group._messages.Enqueue(
+                        () => to.Run(effects => to._replica.Receive(group._now, RoleAddress.Learner(id), effect.Message, effects)));
                     break;
                 case MachineVerdict verdict:
                     Receive(verdict);

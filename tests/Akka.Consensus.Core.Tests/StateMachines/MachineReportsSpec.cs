@@ -77,6 +77,25 @@ public sealed class MachineReportsSpec
     }
 
     [Fact]
+    public void A_node_that_has_differed_since_its_start_should_be_catching_up_after_its_repair()
+    {
+        var group = new MachineGroup();
+        var node = group.Nodes[1];
+        node.Fee = 7;
+        group.Add(1);
+        group.Pass(seconds: 5);
+        node.Start();
+        group.Pass(seconds: 3);
+        Assert.Equal(StateMachineCondition.Differs, group.ReportOf(node).Condition);
+
+        node.IsStuck = true;
+        group.Repair(source: group.Nodes[0]);
+        group.Pass(seconds: 3);
+
+        Assert.True(group.ReportOf(node) is { Condition: StateMachineCondition.Running, IsCatchingUp: true });
+    }
+
+    [Fact]
     public void A_broken_state_machine_should_not_count_as_catching_up()
     {
         var group = new MachineGroup();
