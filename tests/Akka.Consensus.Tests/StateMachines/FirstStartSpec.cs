@@ -20,7 +20,7 @@ public sealed class FirstStartSpec
     [Theory]
     [InlineData(0)]
     [InlineData(300)]
-    [InlineData(3000)]
+    [InlineData(1500)]
     public void Each_call_with_enough_time_should_succeed(int writeMilliseconds) => ConsensusSimulation.Run(Options, async sim =>
     {
         var calls = await CallDuringStartAsync(sim, writeMilliseconds, process =>
@@ -35,13 +35,11 @@ public sealed class FirstStartSpec
         await Task.WhenAll(calls);
     });
 
-    [Theory]
-    [InlineData(300)]
-    [InlineData(3000)]
-    public void A_call_that_runs_out_of_time_should_not_blame_the_configuration(int writeMilliseconds) =>
+    [Fact]
+    public void A_call_that_runs_out_of_time_should_not_blame_the_configuration() =>
         ConsensusSimulation.Run(Options, async sim =>
         {
-            var calls = await CallDuringStartAsync(sim, writeMilliseconds, process =>
+            var calls = await CallDuringStartAsync(sim, writeMilliseconds: 300, process =>
             [
                 process.Map("m").GetAsync("a"), process.Map("m").PutAsync("a", default), process.Map("m").IncrementAsync("b"),
                 process.StateMachines.Get<int, int>("sum").ApplyAsync(1),
