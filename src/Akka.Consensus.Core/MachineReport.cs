@@ -63,6 +63,9 @@ internal sealed record MachineReport(NodeId Node, string Name, StateMachineCondi
     /// <summary>Whether the node answers commands and queries for the state machine.</summary>
     public bool IsServing => Condition <= StateMachineCondition.Disputed;
 
+    /// <summary>Whether the node keeps all commands, for a restart on a host that has the locale.</summary>
+    public bool KeepsCommandsForLocale => LacksLocale && Condition != StateMachineCondition.Running;
+
     /// <summary>Its largest size in a message, in bytes.</summary>
     public int Size => WireSize.Of(17, Node.Value, Name, Problem);
 }

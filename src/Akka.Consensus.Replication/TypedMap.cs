@@ -20,7 +20,8 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
 
     /// <summary>
     /// Called with the key and the exception when <see cref="MirrorAsync"/> leaves out a value that it cannot deserialize. If this throws,
-    /// the mirror ends. If it is null, the mirror logs a warning.
+    /// the mirror ends. If it is null, the mirror logs a warning. A mirror of another implementation of <see cref="IReplicatedMap"/> has no
+    /// log, and ends with the exception instead.
     /// </summary>
     public Action<string, Exception>? OnUnreadableValue { get; init; }
 

@@ -94,14 +94,17 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
                 Proceed(now, machine, effects);
                 break;
             case SaveEnded ended when Find(ended.Name) is { Lane: { } lane } machine:
-                lane.Receive(now, ended, mayCompact: machine.Repair is null, isInDoubt: machine.Verdict != StateMachineCondition.Running);
+                lane.Receive(now, ended, mayCompact: machine.Repair is null, isInDoubt: machine.Verdict != StateMachineCondition.Running,
+                    isVoter: learner.Voters.Contains(self));
                 Proceed(now, machine, effects);
                 break;
-            case MachineVerdict verdict when Find(verdict.Name) is { Lane.Saver: var saver } machine
+            case MachineVerdict verdict when Find(verdict.Name) is { Lane: { Saver: var saver } lane } machine
                 && (saver.Checked, saver.Digest) == (verdict.Checked, verdict.Digest):
                 // Otherwise it would answer again after a restart, until the digests are compared anew.
                 table.NeedsSnapshot |= verdict.Condition == StateMachineCondition.Differs && machine.Verdict != verdict.Condition;
                 machine.Verdict = verdict.Condition;
+                if (verdict.IsConfirmed && machine.Repair is null)
+                    lane.Confirm();
                 Proceed(now, machine, effects);
                 break;
             case SnapshotChunk chunk:
@@ -187,7 +190,7 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
 
         // The leader refuses commands while any voter keeps too many, so it must hear of that at once.
         var isNews = before is null || report with { Load = before.Load, Backlog = before.Backlog } != before
-            || (report.Backlog > settings.MachineBytes) != (before.Backlog > settings.MachineBytes);
+            || CommandAdmission.KeepsTooMany(report, settings) != CommandAdmission.KeepsTooMany(before, settings);
         if (!isNews && (report == before || (now - at < LoadInterval && report.Load.Handled == before!.Load.Handled)))
             return;
         _told[report.Name] = (report, now);

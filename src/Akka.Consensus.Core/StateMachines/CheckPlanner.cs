@@ -66,10 +66,8 @@ internal class CheckPlanner(GroupSettings settings, string locale)
     private bool IsCheckDue(TimeSpan now, WatchedMachine machine, VoterReports reports)
     {
         var (own, timeout) = (reports.Own, settings.ElectionTimeout);
-
-        // No check shortens the backlog of a node that keeps its commands for lack of a locale.
         var backlog = reports.OfVoters.Where(r => r.Condition == StateMachineCondition.Running).Append(own)
-            .Max(r => r.LacksLocale && r.Condition != StateMachineCondition.Running ? 0 : r.Backlog);
+            .Max(r => r.KeepsCommandsForLocale ? 0 : r.Backlog);
         var isPilingUp = own.Load.HasChanged && own.IsServing && own.Digest is not null
             && backlog >= Math.Clamp(own.Bytes, settings.MachineBytes / 16, settings.MachineBytes / 2);
         if (!TrySettle(now, machine, reports, mayWaitForLearners: backlog < settings.MachineBytes / 2))

@@ -6,6 +6,10 @@ namespace Akka.Consensus.Core.StateMachines;
 /// <summary>Decides whether the leader admits a command: only if it is applied soon, and every voter has room for it.</summary>
 internal class CommandAdmission(GroupSettings settings)
 {
+    /// <summary>Whether a node has no room for further commands.</summary>
+    public static bool KeepsTooMany(MachineReport report, GroupSettings settings) =>
+        report.Backlog > (report.KeepsCommandsForLocale ? MissingLocale.MaxKept(report.Limit, settings) : settings.MachineBytes);
+
     /// <summary>Counts a command as admitted, or returns why it is refused.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="machine">Its state machine.</param>
@@ -22,7 +26,7 @@ internal class CommandAdmission(GroupSettings settings)
         // A slow learner must delay nobody.
         foreach (var report in machine.RecentReports(now))
         {
-            if (report.Backlog > settings.MachineBytes && (report.Node == own.Node || membership.IsVoter(report.Node)))
+            if (KeepsTooMany(report, settings) && (report.Node == own.Node || membership.IsVoter(report.Node)))
                 return report.Condition == StateMachineCondition.Running ? Refusal.Busy : Refusal.Full;
         }
 

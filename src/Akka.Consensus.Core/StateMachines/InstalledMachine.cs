@@ -61,8 +61,19 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
         if (Registered is null)
             return (StateMachineCondition.Missing,
                 $"{Lack} To delete its data instead, run `akka-consensus state-machines retire {name}`.");
-        var found = Lane.FindObstacle(now) ?? FindStateProblem(Lane);
-        return Lane.LocaleProblem is { } locale ? WithLocaleProblem(found, locale, Lane.Saver.UsesSubstituteLocale) : found;
+        var found = Lane.FindObstacle(now) ?? (Verdict, Lane.Saver.Failure) switch
+        {
+            (StateMachineCondition.Differs, _) => (Verdict, $"The state machine '{name}' is unavailable on this node, because its state "
+                + $"differs from that of a majority of the voters. Run `akka-consensus state-machines repair {name}` to copy their state."),
+            (StateMachineCondition.Disputed, _) => (Verdict, $"The state machine '{name}' has different states on the voters, and no "
+                + "majority agrees. "
+                + $"Make it deterministic, then choose a state with `akka-consensus state-machines repair {name} --from`."),
+            (_, { } failure) => (StateMachineCondition.NotSaved, $"{PlainText.Shorten(failure, MachineReport.MaxProblemLength / 2)} Its "
+                + "commands are kept until it can be saved, and new ones are refused when there are too many. "
+                + "Fix the state or its serializer."),
+            _ => (StateMachineCondition.Running, ""),
+        };
+        return Lane.MissingLocale?.AddTo(found) ?? found;
     }
 
     /// <summary>The report for the proposers.</summary>
@@ -84,37 +95,11 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
             Checked = saver.Checked,
             Digest = saver.Digest,
             SaveTime = saver.Time,
-            LacksLocale = lane.LocaleProblem is not null,
+            LacksLocale = lane.MissingLocale is not null,
             IsSuspect = Verdict == StateMachineCondition.Differs,
             StuckAt = lane.FindStuck(now),
             Load = new MachineLoad(lane.LagAt(now), lane.Cost, resultBytes, lane.LastCheck,
                 HasChanged: copy.Steps is [.., var last] && last.Index > lane.LastCheck, Handled),
         };
     }
-
-    /// <summary>A missing locale is the likely cause of any other problem, so its remedy comes first.</summary>
-    private static (StateMachineCondition, string) WithLocaleProblem((StateMachineCondition Condition, string Problem) found, string locale,
-        bool usesSubstitute) => found.Condition switch
-        {
-            StateMachineCondition.Running when usesSubstitute => (StateMachineCondition.NotSaved, $"{locale} The state machine has used "
-                + "what is missing. So its commands are kept for that restart, and new ones are refused when there are too many."),
-            StateMachineCondition.Running => (found.Condition, locale),
-            StateMachineCondition.Differs =>
-                (found.Condition, $"{locale} It is unavailable on this node, because its state differs from that of other voters."),
-            _ => (found.Condition, $"{locale} {found.Problem}"),
-        };
-
-    private (StateMachineCondition Condition, string Problem) FindStateProblem(MachineLane lane) =>
-        (Verdict, lane.Saver.Failure) switch
-        {
-            (StateMachineCondition.Differs, _) => (Verdict, $"The state machine '{name}' is unavailable on this node, because its state "
-                + $"differs from that of a majority of the voters. Run `akka-consensus state-machines repair {name}` to copy their state."),
-            (StateMachineCondition.Disputed, _) => (Verdict, $"The state machine '{name}' has different states on the voters, and no "
-                + "majority agrees. "
-                + $"Make it deterministic, then choose a state with `akka-consensus state-machines repair {name} --from`."),
-            (_, { } failure) => (StateMachineCondition.NotSaved, $"{PlainText.Shorten(failure, MachineReport.MaxProblemLength / 2)} Its "
-                + "commands are kept until it can be saved, and new ones are refused when there are too many. "
-                + "Fix the state or its serializer."),
-            _ => (StateMachineCondition.Running, ""),
-        };
 }

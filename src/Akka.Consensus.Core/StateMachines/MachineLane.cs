@@ -66,8 +66,8 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// </summary>
     public bool IsUnsaved { get; private set; }
 
-    /// <summary>See <see cref="RegisteredStateMachine.FindLocaleProblem"/>. A state machine's locale never changes.</summary>
-    public string? LocaleProblem { get; init; }
+    /// <summary>Null unless this node's host lacks a locale that the state machine may need. That locale never changes.</summary>
+    public MissingLocale? MissingLocale { get; init; }
 
     /// <summary>How long a call takes.</summary>
     public TimeSpan Cost { get; private set; }
@@ -234,36 +234,34 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// <param name="ended">The result.</param>
     /// <param name="mayCompact">False if the steps are still needed.</param>
     /// <param name="isInDoubt">Whether this node's state was found to differ from another's.</param>
-    public void Receive(TimeSpan now, SaveEnded ended, bool mayCompact, bool isInDoubt)
+    /// <param name="isVoter">Whether this node is a voter.</param>
+    public void Receive(TimeSpan now, SaveEnded ended, bool mayCompact, bool isInDoubt = false, bool isVoter = true)
     {
-        if (!Saver.Receive(now, ended) || ended.Saved is not { } saved || !mayCompact)
+        if (!Saver.Receive(now, ended))
             return;
+        if (ended.Saved is null || !mayCompact)
+            MissingLocale?.Forget();
+        else if (IsUnsaved || MissingLocale?.Accept(ended, Copy.Backlog, isInDoubt, isVoter) != false)
+            Compact(ended);
+    }
 
+    /// <summary>A voter that has the locale has the digest of this lane's last save.</summary>
+    public void Confirm()
+    {
+        if (MissingLocale?.Confirm(Copy.Backlog) is { } confirmed)
+            Compact(confirmed);
+    }
+
+    private void Compact(SaveEnded save)
+    {
         // The bytes that were loaded stay: if new code has misread them, the old code can still read them.
-        if (!IsUnsaved && (ended.Frozen.Index <= Copy.Index || Copy.IsUnused || !MayReplaceSteps(saved, isInDoubt)))
+        if (!IsUnsaved && (save.Frozen.Index <= Copy.Index || Copy.IsUnused))
             return;
-        _done -= Copy.Compact(ended.Frozen.Index, ended.Frozen.Terms, saved.Bytes);
+        _done -= Copy.Compact(save.Frozen.Index, save.Frozen.Terms, save.Saved!.Bytes);
         Invariant.Require(_done >= 0, "a saved state includes steps that its runner has not done");
         IsUnsaved = false;
         if (_isSpoiled)
             Rewind();
-    }
-
-    /// <summary>
-    /// A state that was computed without its locale may be wrong. While the steps are kept, a restart on a host with the locale repairs it.
-    /// </summary>
-    private bool MayReplaceSteps(SavedState saved, bool isInDoubt)
-    {
-        if (LocaleProblem is null)
-            return true;
-
-        // The leader refuses commands long before any voter keeps so many. So this is a learner, and the voters do not need its steps.
-        if (Copy.Backlog > 2 * settings.MachineBytes + settings.MaxPendingBytes)
-            return true;
-
-        // A state machine that has never used the substitute most likely needs no locale, and must not come to a halt. That is no proof,
-        // so it keeps its steps until they pile up.
-        return !saved.UsesSubstituteLocale && !isInDoubt && Copy.Backlog >= settings.MachineBytes / 16;
     }
 
     private string SkipAdvice(LogIndex command) => command > Completed
@@ -319,6 +317,7 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     private void Rewind()
     {
         (_batch, _isSpoiled) = (null, IsUnsaved);
+        MissingLocale?.Forget();
         if (!IsUnsaved)
             (_runner, _done, _isStarted, _mustFreezeBase, Saver) = (newRunner?.Invoke(), 0, false, true, new MachineSaver(name));
     }

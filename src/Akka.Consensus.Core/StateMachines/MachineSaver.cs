@@ -29,9 +29,6 @@ internal sealed class MachineSaver(string name)
     /// <summary>Why the last save failed; null if it did not.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>The <see cref="SavedState.UsesSubstituteLocale"/> of the last save.</summary>
-    public bool UsesSubstituteLocale { get; private set; }
-
     /// <summary>How long the last check took.</summary>
     public TimeSpan Time { get; private set; }
 
@@ -63,7 +60,6 @@ internal sealed class MachineSaver(string name)
         if (ended.Saved?.Bytes.Length is >= LargeState and var bytes)
             _secondsForAByte = Time.TotalSeconds / bytes;
         (Checked, Digest, Failure) = (ended.Frozen.Index, ended.Saved?.Digest, ended.Failure);
-        UsesSubstituteLocale = ended.Saved is { UsesSubstituteLocale: true };
         return true;
     }
 

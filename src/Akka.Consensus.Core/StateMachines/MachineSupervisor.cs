@@ -69,8 +69,11 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
                 continue;
             machine.Add(now, report);
             if (machine.Recent(now, Membership) is { Own: { Digest: { } digest } own } reports && Judge(reports) is { } verdict
-                && (verdict != own.Condition || own.IsSuspect != (verdict == StateMachineCondition.Differs)))
-                effects.Send(RoleAddress.Learner(self), new MachineVerdict(report.Name, own.Checked, digest, verdict));
+                && (verdict != own.Condition || own.IsSuspect != (verdict == StateMachineCondition.Differs) || reports.IsConfirmed))
+            {
+                effects.Send(RoleAddress.Learner(self),
+                    new MachineVerdict(report.Name, own.Checked, digest, verdict) { IsConfirmed = reports.IsConfirmed });
+            }
         }
     }
 

@@ -121,7 +121,11 @@ internal sealed record MachineReports(IReadOnlyList<MachineReport> Reports) : IM
 /// <param name="Checked">The check whose digests were compared.</param>
 /// <param name="Digest">This node's digest.</param>
 /// <param name="Condition">Running, disputed or differing.</param>
-internal sealed record MachineVerdict(string Name, LogIndex Checked, long Digest, StateMachineCondition Condition) : IMessage;
+internal sealed record MachineVerdict(string Name, LogIndex Checked, long Digest, StateMachineCondition Condition) : IMessage
+{
+    /// <inheritdoc cref="VoterReports.IsConfirmed"/>
+    public bool IsConfirmed { get; init; }
+}
 
 /// <summary>What an operator wants for a state machine. The numbers must never change.</summary>
 internal enum MachineAction

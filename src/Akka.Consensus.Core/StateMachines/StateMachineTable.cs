@@ -181,7 +181,7 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     private MachineLane NewLane(InstalledMachine machine, MachineCopy copy) => machine.Registered is { } known
         ? new MachineLane(machine.Name, copy, () => new MachineRunner(known, report), known.Version, Settings)
         {
-            LocaleProblem = known.FindLocaleProblem(copy.Terms.Locale),
+            MissingLocale = known.FindLocaleProblem(copy.Terms.Locale) is { } problem ? new MissingLocale(problem, Settings) : null,
         }
         : new MachineLane(machine.Name, copy, newRunner: null, version: 0, Settings);
 

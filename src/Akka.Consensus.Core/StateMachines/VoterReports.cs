@@ -9,6 +9,9 @@ internal sealed record VoterReports(MachineReport Own, IReadOnlyList<MachineRepo
     /// <summary>The reports of all members. A learner is compared with the voters, but its digest is no vote.</summary>
     public IReadOnlyList<MachineReport> OfMembers { get; init; } = OfVoters;
 
+    /// <summary>Whether this node lacks the locale, and a voter that has it has the same digest.</summary>
+    public bool IsConfirmed => Own.LacksLocale && WithLocale(Own).Exists(r => r.Digest == Own.Digest);
+
     /// <summary>Whether every voter has reported, and each report meets a condition.</summary>
     public bool All(Func<MachineReport, bool> condition) => OfVoters.Count == Voters && OfVoters.All(condition);
 
@@ -22,10 +25,10 @@ internal sealed record VoterReports(MachineReport Own, IReadOnlyList<MachineRepo
         if (Own.Digest is not { } digest)
             return null;
         var comparable = Comparable(Own).ToList();
-        if (comparable.Count == Voters && comparable.TrueForAll(r => r.Digest == digest))
-            return StateMachineCondition.Running;
         if (IsOverruled(Own))
             return StateMachineCondition.Differs;
+        if (comparable.Count == Voters && comparable.TrueForAll(r => r.Digest == digest || IsOverruled(r)))
+            return StateMachineCondition.Running;
         if (FindMajority() is { } majority && comparable.Contains(majority))
             return majority.Digest == digest ? StateMachineCondition.Running : StateMachineCondition.Differs;
         if (Own.IsSuspect || comparable.Count < 2)
@@ -36,13 +39,10 @@ internal sealed record VoterReports(MachineReport Own, IReadOnlyList<MachineRepo
     private bool IsVote(MachineReport report) => !report.IsSuspect && !IsOverruled(report);
 
     /// <summary>Hosts that lack the locale all make the same mistake, so even a majority of them yields to one voter that has it.</summary>
-    private bool IsOverruled(MachineReport report)
-    {
-        if (!report.LacksLocale)
-            return false;
-        var withLocale = Comparable(report).Where(r => !r.LacksLocale && !r.IsSuspect).ToList();
-        return withLocale.Count > 0 && withLocale.TrueForAll(r => r.Digest != report.Digest);
-    }
+    private bool IsOverruled(MachineReport report) =>
+        report.LacksLocale && WithLocale(report) is [_, ..] others && others.TrueForAll(r => r.Digest != report.Digest);
+
+    private List<MachineReport> WithLocale(MachineReport report) => [.. Comparable(report).Where(r => !r.LacksLocale && !r.IsSuspect)];
 
     // Code of another version may save the same state in another form.
     private IEnumerable<MachineReport> Comparable(MachineReport report) =>

@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
@@ -30,12 +31,14 @@ public sealed class ConsensusInspector
     /// <summary>The locks with waiters, and the root blockers. The cost follows their number, and not that of all locks.</summary>
     /// <exception cref="OperationRefusedException">A voter has not been upgraded yet.</exception>
     public Task<Reading<Contention>> GetContentionAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(async source => await FindContentionAsync(source).ConfigureAwait(false) ?? throw TooOld(), cancellationToken);
+        ReadAsync(async source => await FindContentionAsync(source).ConfigureAwait(false)
+            ?? throw await ExplainFormatAsync(source).ConfigureAwait(false), cancellationToken);
 
     /// <summary>The counts by prefix of the last minutes, and the latest deadlocks, losses and changes of leader.</summary>
     /// <exception cref="OperationRefusedException">A voter has not been upgraded yet.</exception>
     public Task<Reading<LockActivity>> GetActivityAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(async source => await FindActivityAsync(source).ConfigureAwait(false) ?? throw TooOld(), cancellationToken);
+        ReadAsync(async source => await FindActivityAsync(source).ConfigureAwait(false)
+            ?? throw await ExplainFormatAsync(source).ConfigureAwait(false), cancellationToken);
 
     internal static async Task<GroupSummary> SummarizeAsync(Source source)
     {
@@ -126,8 +129,14 @@ public sealed class ConsensusInspector
         return new Contention(RootBlockers.Of(locks), locks, answer.Count - standbys);
     }
 
-    private static OperationRefusedException TooOld() =>
-        new("The group does not use format 3 yet. Upgrade all members, or wait a moment if they have just started.");
+    private static async Task<Exception> ExplainFormatAsync(Source source)
+    {
+        // The format may have risen since the status of this reading.
+        var status = await source.Locks.Client.StatusAsync(timeout: null, source.Cancellation).ConfigureAwait(false);
+        return (status with { Level = source.Status.Level }).FindPendingFormat() is { } pending
+            ? new ConsensusUnavailableException(pending)
+            : new OperationRefusedException("The group does not use format 3 yet. Upgrade all members.");
+    }
 
     /// <summary>Where the queries of one reading go.</summary>
     internal sealed record Source(ReplicatedLocks Locks, GroupStatus Status, CancellationToken Cancellation)

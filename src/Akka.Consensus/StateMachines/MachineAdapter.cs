@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
@@ -18,7 +19,16 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
         using var locale = MachineLocale.Enter(_locale, _substitute);
         (machine as IVersionedStateMachine)?.VersionInEffect = context.Terms.Version;
         (machine as ISessionStateMachine)?.Context = context;
-        return context.Index == LogIndex.Zero ? call() : Marked(context.Index.Value, call, context.EnrolledAt);
+        try
+        {
+            return context.Index == LogIndex.Zero ? call() : Marked(context.Index.Value, call, context.EnrolledAt);
+        }
+        catch (Exception thrown) when (thrown.GetBaseException() is CultureNotFoundException or TimeZoneNotFoundException)
+        {
+            // The state machine has asked for one by its name, and would have got it on another host.
+            _substitute.NoteUse();
+            throw;
+        }
     }
 
     public byte[]? FindNext(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer) =>

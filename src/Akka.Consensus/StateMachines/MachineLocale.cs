@@ -34,9 +34,9 @@ internal readonly struct MachineLocale : IDisposable
         var recorded = RecordedLocale.Of(locale);
         (_zone, _zoneSubstitute) = (recorded.Zone, recorded.LacksZone ? substitute : null);
         var before = CultureInfo.CurrentCulture;
-        if (recorded.Gap == CultureGap.None && before.Name == recorded.Culture.Name)
+        if (recorded.Gaps == CultureGaps.None && before.Name == recorded.Culture.Name)
             return default;
-        var culture = recorded.Gap == CultureGap.None ? recorded.Culture : substitute.CultureFor(recorded.Gap);
+        var culture = recorded.Gaps == CultureGaps.None ? recorded.Culture : substitute.CultureFor(recorded.Gaps);
         CultureInfo.CurrentCulture = culture;
         return new MachineLocale(before);
     }

@@ -5,16 +5,15 @@ using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus;
 
-/// <summary>What a host lacks of a culture.</summary>
-internal enum CultureGap
+/// <summary>The parts of a culture that a host lacks, and that differ from those of the invariant culture there.</summary>
+[Flags]
+internal enum CultureGaps
 {
-    None,
-
-    /// <summary>The host sorts text differently. Only the invariant culture has just this gap.</summary>
-    SortOrder,
-
-    /// <summary>The host has no data for the culture.</summary>
-    Everything,
+    None = 0,
+    SortOrder = 1,
+    Dates = 2,
+    Numbers = 4,
+    Casing = 8,
 }
 
 /// <summary>
@@ -30,6 +29,9 @@ internal sealed class RecordedLocale
     private const string Linguistic = "invariant (linguistic)";
     private const string Ordinal = "invariant (ordinal)";
 
+    // The id that .NET gives to a copied /etc/localtime. No other host could install that zone.
+    private const string UnnamedZone = "Local";
+
     private const string InstallIcu = "Install ICU with all its data, or use an image that has it. Turn off InvariantGlobalization and "
         + "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT.";
 
@@ -40,11 +42,12 @@ internal sealed class RecordedLocale
     private RecordedLocale(string locale)
     {
         var (culture, zone) = locale.Split(Separator, 2) is [var name, var id] ? (name, id) : (locale, TimeZoneInfo.Local.Id);
-        (Culture, Gap) = FindCulture(culture);
-        Zone = zone == TimeZoneInfo.Local.Id ? null : FindZone(zone);
-        LacksZone = Zone is null && zone != TimeZoneInfo.Local.Id;
+        (Culture, Gaps) = FindCulture(culture);
+        var isOwnZone = zone == TimeZoneInfo.Local.Id || zone == UnnamedZone;
+        Zone = isOwnZone ? null : FindZone(zone);
+        LacksZone = !isOwnZone && Zone is null;
         List<(string What, string Remedy)> lacks = [];
-        if (Gap != CultureGap.None)
+        if (Gaps != CultureGaps.None)
             lacks.Add(Describe(culture));
         if (LacksZone)
             lacks.Add(($"the time zone {zone}", "Install the time zone database (tzdata)."));
@@ -57,8 +60,9 @@ internal sealed class RecordedLocale
     {
         get
         {
+            // A language in capitals says that the host has the culture's data. .NET, and so every release, ignores the case.
             var own = CultureInfo.CurrentCulture.Name;
-            var culture = HasData(own) ? own : SortsLinguistically ? Linguistic : Ordinal;
+            var culture = HasData(own) ? WithLanguage(own, CultureInfo.InvariantCulture.TextInfo.ToUpper) : OwnInvariant;
             return PlainText.Shorten($"{culture}{Separator}{TimeZoneInfo.Local.Id}", StateMachineLimits.MaxLocaleLength);
         }
     }
@@ -66,7 +70,7 @@ internal sealed class RecordedLocale
     /// <summary>The culture; the invariant one if this host has no data for it.</summary>
     public CultureInfo Culture { get; }
 
-    public CultureGap Gap { get; }
+    public CultureGaps Gaps { get; }
 
     /// <summary>The time zone; null if the process's own applies.</summary>
     public TimeZoneInfo? Zone { get; }
@@ -76,16 +80,31 @@ internal sealed class RecordedLocale
     /// <summary>Sentences that say what this host lacks, and how to get it; null if it lacks nothing.</summary>
     public string? Lack { get; }
 
+    private static string OwnInvariant => SortsLinguistically ? Linguistic : Ordinal;
+
     /// <summary>Looks up a <see cref="MachineTerms.Locale"/> that is not empty. Thread-safe.</summary>
     public static RecordedLocale Of(string locale) => Known.GetOrAdd(locale, text => new RecordedLocale(text));
 
-    private static (CultureInfo, CultureGap) FindCulture(string name) => name switch
+    private static (CultureInfo, CultureGaps) FindCulture(string recorded)
     {
-        "" => (CultureInfo.InvariantCulture, CultureGap.None),
-        Linguistic or Ordinal =>
-            (CultureInfo.InvariantCulture, name == (SortsLinguistically ? Linguistic : Ordinal) ? CultureGap.None : CultureGap.SortOrder),
-        _ => HasData(name) ? (CultureInfo.GetCultureInfo(name), CultureGap.None) : (CultureInfo.InvariantCulture, CultureGap.Everything),
-    };
+        if (recorded is "" or Linguistic or Ordinal)
+            return (CultureInfo.InvariantCulture, recorded == "" || recorded == OwnInvariant ? CultureGaps.None : CultureGaps.SortOrder);
+        var name = WithLanguage(recorded, CultureInfo.InvariantCulture.TextInfo.ToLower);
+        if (HasData(name))
+            return (CultureInfo.GetCultureInfo(name), CultureGaps.None);
+
+        // Releases up to 0.7 have also recorded a culture without data. Then this may well be the host that has installed it.
+        if (recorded == CultureInfo.CurrentCulture.Name)
+            return (CultureInfo.CurrentCulture, CultureGaps.None);
+
+        // Nearly every state machine that reads text parses an integer, which must not count as a use where it cannot matter.
+        var numbers = name is "en" or "en-US" or "en-GB" ? CultureGaps.None : CultureGaps.Numbers;
+        var casing = name.Split('-')[0] is "tr" or "az" ? CultureGaps.Casing : CultureGaps.None;
+        return (CultureInfo.InvariantCulture, CultureGaps.SortOrder | CultureGaps.Dates | numbers | casing);
+    }
+
+    private static string WithLanguage(string culture, Func<string, string> change) =>
+        string.Join('-', culture.Split('-').Select((part, i) => i == 0 ? change(part) : part));
 
     /// <summary>
     /// .NET makes up a culture for any name, from the invariant data, if ICU lacks its language or PredefinedCulturesOnly is off.
@@ -110,8 +129,9 @@ internal sealed class RecordedLocale
 
     private static (string What, string Remedy) Describe(string culture) => culture switch
     {
-        Ordinal => ("the sort order of a host without ICU", "Set DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1."),
+        Ordinal => ("the ordinal sort order that .NET uses without ICU",
+            "Set DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1, unless other code needs ICU."),
         Linguistic => ("the sort order of ICU", InstallIcu),
-        _ => ($"the culture {culture}", InstallIcu),
+        _ => ($"the culture {WithLanguage(culture, CultureInfo.InvariantCulture.TextInfo.ToLower)}", InstallIcu),
     };
 }

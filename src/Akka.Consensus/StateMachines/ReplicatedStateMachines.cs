@@ -143,7 +143,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     {
         Refusal.Stopped => $"The state machine '{name}' is unavailable on the voters. Run `akka-consensus state-machines` to see why.",
         Refusal.Retired => $"An operator has retired the state machine '{name}'.",
-        Refusal.Full => $"The state machine '{name}' refuses commands, because a voter cannot apply or save the earlier ones. "
+        Refusal.Full => $"The state machine '{name}' refuses commands, because a voter has to keep too many earlier ones. "
             + "Run `akka-consensus state-machines` to see why.",
         Refusal.Version =>
             $"Version {_version} of the state machine '{name}' is not in effect. Every voter must be running with that version.",

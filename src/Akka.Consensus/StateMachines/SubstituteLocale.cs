@@ -19,30 +19,23 @@ internal sealed class SubstituteLocale
     public void NoteUse() => _isUsed = true;
 
     /// <summary>The invariant culture, which notes each use of a gap. A state machine's locale never changes.</summary>
-    public CultureInfo CultureFor(CultureGap gap) => _culture ??= new WatchedCulture(this, gap);
+    public CultureInfo CultureFor(CultureGaps gaps) => _culture ??= new WatchedCulture(this, gaps);
 
-    private sealed class WatchedCulture(SubstituteLocale owner, CultureGap gap) : CultureInfo("")
+    private sealed class WatchedCulture(SubstituteLocale owner, CultureGaps gaps) : CultureInfo("")
     {
-        public override CompareInfo CompareInfo
+        public override CompareInfo CompareInfo => Use(CultureGaps.SortOrder, InvariantCulture.CompareInfo);
+
+        public override TextInfo TextInfo => Use(CultureGaps.Casing, InvariantCulture.TextInfo);
+
+        public override NumberFormatInfo NumberFormat => Use(CultureGaps.Numbers, InvariantCulture.NumberFormat);
+
+        public override DateTimeFormatInfo DateTimeFormat => Use(CultureGaps.Dates, InvariantCulture.DateTimeFormat);
+
+        public override Calendar Calendar => Use(CultureGaps.Dates, InvariantCulture.Calendar);
+
+        private T Use<T>(CultureGaps part, T invariant)
         {
-            get
-            {
-                owner.NoteUse();
-                return InvariantCulture.CompareInfo;
-            }
-        }
-
-        public override TextInfo TextInfo => Data(InvariantCulture.TextInfo);
-
-        public override NumberFormatInfo NumberFormat => Data(InvariantCulture.NumberFormat);
-
-        public override DateTimeFormatInfo DateTimeFormat => Data(InvariantCulture.DateTimeFormat);
-
-        public override Calendar Calendar => Data(InvariantCulture.Calendar);
-
-        private T Data<T>(T invariant)
-        {
-            if (gap == CultureGap.Everything)
+            if (gaps.HasFlag(part))
                 owner.NoteUse();
             return invariant;
         }

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Tests.StateMachines;
 public sealed class MissingLocaleSpec
 {
     // A step takes about 130 bytes, so a sixteenth of the limit is about eight steps.
-    private static readonly GroupSettings Settings = new() { MachineBytes = 16 * 1024, MaxPendingBytes = 1024, SnapshotInterval = 3 };
+    private static readonly GroupSettings Settings = new() { MachineBytes = 16 * 1024, SnapshotInterval = 3 };
 
     private readonly MachineGroup _group = new(settings: Settings);
 
@@ -23,7 +23,7 @@ public sealed class MissingLocaleSpec
         Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Equal(condition, report.Condition));
         Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Contains(MachineGroup.NoLocale, report.Problem));
 
-        Return();
+        Return(_group.Nodes);
 
         Assert.Equal([1000 + 10 * (commands + 1)], Sums());
         Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Empty(report.Problem));
@@ -66,13 +66,62 @@ public sealed class MissingLocaleSpec
     }
 
     [Fact]
+    public void A_voter_whose_state_is_confirmed_by_one_with_the_locale_should_not_halt_the_group()
+    {
+        Move(_group.Nodes[0..2], usesSubstitute: true, fee: 0);
+
+        Add(400);
+
+        Assert.Null(_group.FindRefusal(MachineGroup.Name));
+        Assert.All(_group.Nodes, node => Assert.InRange(_group.ReportOf(node).Backlog, 0, Settings.MachineBytes / 8));
+        Assert.Equal(StateMachineCondition.Running, _group.ReportOf(_group.Nodes[0]).Condition);
+
+        Move([_group.Nodes[2]], usesSubstitute: true, fee: 0);
+        Add(30);
+        Assert.Equal(StateMachineCondition.NotSaved, _group.ReportOf(_group.Nodes[0]).Condition);
+    }
+
+    [Theory]
+    [InlineData(384, 16)]
+    [InlineData(100, 8)]
+    [InlineData(16384, 128)]
+    public void A_voter_should_keep_no_more_commands_than_fit_its_heap(long heap, long kept)
+    {
+        const long MiB = 1024 * 1024;
+        var group = new MachineGroup(settings: new GroupSettings { HeapBytes = heap * MiB });
+        (group.Nodes[1].LacksLocale, group.Nodes[1].Fee) = (true, 7);
+        group.Nodes[1].Start();
+        group.Add(1);
+        group.Pass(seconds: 5);
+        var report = group.ReportOf(group.Nodes[1]);
+
+        Assert.False(CommandAdmission.KeepsTooMany(report with { Backlog = kept * MiB }, group.Settings));
+        Assert.True(CommandAdmission.KeepsTooMany(report with { Backlog = kept * MiB + 1 }, group.Settings));
+    }
+
+    [Fact]
+    public void Each_voter_should_be_available_again_as_soon_as_it_has_returned()
+    {
+        Move(_group.Nodes, usesSubstitute: true, fee: 7);
+        Add(2);
+
+        foreach (var node in Enumerable.Reverse(_group.Nodes))
+        {
+            Return([node]);
+            Assert.True(node == _group.Learner || _group.ReportOf(node) is { Condition: StateMachineCondition.Running, Problem: "" });
+        }
+
+        Assert.Equal([30], Sums());
+    }
+
+    [Fact]
     public void A_learner_should_keep_a_bounded_number_of_commands()
     {
-        Move([_group.Learner], usesSubstitute: true, fee: 0);
+        Move([_group.Learner], usesSubstitute: true, fee: 7);
 
         Add(600);
 
-        Assert.InRange(_group.ReportOf(_group.Learner).Backlog, 0, 3 * Settings.MachineBytes);
+        Assert.InRange(_group.ReportOf(_group.Learner).Backlog, 0, 5 * Settings.MachineBytes / 2);
     }
 
     [Theory]
@@ -87,7 +136,7 @@ public sealed class MissingLocaleSpec
             [StateMachineCondition.Running, StateMachineCondition.Differs, StateMachineCondition.Differs, StateMachineCondition.Running],
             _group.Nodes.Select(node => _group.ReportOf(node).Condition));
 
-        Return();
+        Return(_group.Nodes);
 
         Assert.Equal([330], Sums());
         Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Empty(report.Problem));
@@ -104,9 +153,9 @@ public sealed class MissingLocaleSpec
         _group.Pass(seconds: 3);
     }
 
-    private void Return()
+    private void Return(List<MachineGroup.Node> nodes)
     {
-        foreach (var node in _group.Nodes)
+        foreach (var node in nodes)
         {
             (node.LacksLocale, node.UsesSubstitute, node.Fee) = (false, false, 0);
             node.Start();

@@ -137,7 +137,7 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
         lane.Receive(TimeSpan.Zero, (Batch)((Job)jobs.Items[^1].Message!).Run());
         lane.TakeEnded(TimeSpan.Zero);
         lane.Saver.Proceed(TimeSpan.Zero, turn: 0, bytes: 0, jobs);
-        lane.Receive(TimeSpan.Zero, (SaveEnded)((Job)jobs.Items[^1].Message!).Run(), mayCompact: true, isInDoubt: false);
+        lane.Receive(TimeSpan.Zero, (SaveEnded)((Job)jobs.Items[^1].Message!).Run(), mayCompact: true);
     }
 
     private static SessionTable NewTable() => new(Chain.Beside(new LockTable(TableLimits.Standard)));

@@ -1,3 +1,4 @@
+using Akka.Consensus.Inspection;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Simulation;
@@ -44,6 +45,7 @@ public sealed class FirstStartSpec
                 process.Map("m").GetAsync("a"), process.Map("m").PutAsync("a", default), process.Map("m").IncrementAsync("b"),
                 process.StateMachines.Get<int, int>("sum").ApplyAsync(1),
                 process.StateMachines.WithVersion(2).Get<int, int>("sum").ApplyAsync(1),
+                new ConsensusInspector(process.Locks).GetContentionAsync(),
             ]);
 
             Assert.All(calls.Where(call => call.IsFaulted).Select(call => call.Exception!.InnerException), failure =>

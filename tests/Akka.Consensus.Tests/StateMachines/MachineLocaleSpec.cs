@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Text;
 using Akka.Configuration;
 using Akka.Consensus.Core.StateMachines;
@@ -14,7 +15,7 @@ namespace Akka.Consensus.Tests.StateMachines;
 [SuppressMessage("Globalization", "CA1311:Specify a culture", Justification = "The state machines must use the current culture.")]
 public sealed class MachineLocaleSpec
 {
-    private const string German = "de-DE;UTC";
+    private const string German = "DE-DE;UTC";
     private const string WithIcu = "invariant (linguistic);UTC";
     private const string OnMars = ";Mars/Olympus_Mons";
 
@@ -34,7 +35,7 @@ public sealed class MachineLocaleSpec
     [Fact]
     public void A_host_should_lack_nothing_of_its_own_locale_of_utc_or_of_an_unknown_sort_order()
     {
-        string[] locales = [RecordedLocale.OfProcess, "", ";UTC", ";Etc/UTC", ";Etc/Zulu"];
+        string[] locales = [RecordedLocale.OfProcess, "", ";UTC", ";Etc/UTC", ";Etc/Zulu", ";Local"];
 
         Assert.All(locales, locale => Assert.Null(Register(() => new Counter()).Single().FindLocaleProblem(locale)));
         Assert.StartsWith("invariant (ordinal);", RecordedLocale.OfProcess, StringComparison.Ordinal);
@@ -52,7 +53,10 @@ public sealed class MachineLocaleSpec
     [InlineData(German, "parse", true)]
     [InlineData(German, "format", true)]
     [InlineData(German, "date", true)]
-    [InlineData(German, "upper", true)]
+    [InlineData(German, "upper", false)]
+    [InlineData("tr-TR;UTC", "upper", true)]
+    [InlineData("en-US;UTC", "parse", false)]
+    [InlineData("en-US;UTC", "sort", true)]
     [InlineData(German, "sort", true)]
     [InlineData(German, "nothing", false)]
     [InlineData(WithIcu, "sort", true)]
@@ -62,6 +66,32 @@ public sealed class MachineLocaleSpec
     [InlineData(";UTC", "local time", false)]
     public void A_saved_state_should_say_whether_the_missing_part_was_used(string locale, string command, bool isUsed) =>
         Assert.Equal(isUsed, ApplyAndSave(() => new Clerk(), locale, $"\"{command}\"").UsesSubstituteLocale);
+
+    [Fact]
+    public void A_culture_that_is_not_found_by_its_name_should_count_as_a_use()
+    {
+        var machine = new MachineAdapter(new Clerk(), mark: null);
+        var context = new CallContext(MachineTerms.None with { Locale = WithIcu });
+
+        Assert.Throws<CultureNotFoundException>(() => machine.Within(context, () => CultureInfo.GetCultureInfo("de-DE")));
+
+        Assert.True(machine.Within(context, machine.Freeze)().UsesSubstituteLocale);
+    }
+
+    [Fact]
+    public void A_culture_without_data_that_an_earlier_release_has_recorded_should_fit_a_process_with_the_same_culture()
+    {
+        var (before, find) = (CultureInfo.CurrentCulture, Register(() => new Counter()).Single().FindLocaleProblem);
+        CultureInfo.CurrentCulture = new WithoutData();
+        try
+        {
+            Assert.Equal((true, false), (find("fr-CH;UTC") is null, find("FR-CH;UTC") is null));
+        }
+        finally
+        {
+            CultureInfo.CurrentCulture = before;
+        }
+    }
 
     [Fact]
     public void The_counter_of_the_manual_should_use_no_locale() =>
@@ -76,6 +106,12 @@ public sealed class MachineLocaleSpec
         var (machine, context) = (new MachineAdapter(create(), mark: null), new CallContext(MachineTerms.None with { Locale = locale }));
         machine.Within(context, () => machine.Apply(Encoding.UTF8.GetBytes(command)));
         return machine.Within(context, machine.Freeze)();
+    }
+
+    /// <summary>What .NET creates if PredefinedCulturesOnly is off. That cannot be changed in a running process.</summary>
+    private sealed class WithoutData() : CultureInfo("")
+    {
+        public override string Name => "fr-CH";
     }
 
     private sealed class Independent() : ReplicatedStateMachine<int, int, int>(0), ICultureIndependentStateMachine

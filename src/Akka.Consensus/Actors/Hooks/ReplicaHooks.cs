@@ -14,7 +14,9 @@ internal sealed class ReplicaHooks(ReplicaRole learner, MachineKeeper machines, 
     /// <summary>Logs a new condition of a state machine.</summary>
     public static void Log(MachineReport report, ILoggingAdapter log)
     {
-        if (report.Problem.Length > 0)
+        if (report is { LacksLocale: true, IsServing: true })
+            log.Warning("{0}", report.Problem);
+        else if (report.Problem.Length > 0)
             log.Error("{0}", report.Problem);
         else
             log.Info("The state machine '{0}' is {1} on this node.", report.Name, report.Condition.ToString().ToLowerInvariant());
