@@ -94,8 +94,7 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
                 Proceed(now, machine, effects);
                 break;
             case SaveEnded ended when Find(ended.Name) is { Lane: { } lane } machine:
-                lane.Receive(now, ended, mayCompact: machine.Repair is null, isInDoubt: machine.Verdict != StateMachineCondition.Running,
-                    isVoter: learner.Voters.Contains(self));
+                lane.Receive(now, ended, mayCompact: machine.Repair is null, isInDoubt: machine.Verdict != StateMachineCondition.Running);
                 Proceed(now, machine, effects);
                 break;
             case MachineVerdict verdict when Find(verdict.Name) is { Lane: { Saver: var saver } lane } machine

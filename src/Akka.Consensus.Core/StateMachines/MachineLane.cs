@@ -234,14 +234,13 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// <param name="ended">The result.</param>
     /// <param name="mayCompact">False if the steps are still needed.</param>
     /// <param name="isInDoubt">Whether this node's state was found to differ from another's.</param>
-    /// <param name="isVoter">Whether this node is a voter.</param>
-    public void Receive(TimeSpan now, SaveEnded ended, bool mayCompact, bool isInDoubt = false, bool isVoter = true)
+    public void Receive(TimeSpan now, SaveEnded ended, bool mayCompact, bool isInDoubt = false)
     {
         if (!Saver.Receive(now, ended))
             return;
         if (ended.Saved is null || !mayCompact)
             MissingLocale?.Forget();
-        else if (IsUnsaved || MissingLocale?.Accept(ended, Copy.Backlog, isInDoubt, isVoter) != false)
+        else if (IsUnsaved || MissingLocale?.Accept(ended, Copy.Backlog, isInDoubt) != false)
             Compact(ended);
     }
 

@@ -20,6 +20,9 @@ internal sealed class MissingLocale(string problem, GroupSettings settings)
     // Whether the last save that had time for it was confirmed.
     private bool _isConfirmed;
 
+    /// <summary>What the host lacks, and what to do.</summary>
+    public string Problem => problem;
+
     /// <summary>How many bytes of steps a voter may keep. Like the limit of the saved state, it follows the size of the heap.</summary>
     /// <param name="stateLimit">The <see cref="MachineTerms.Limit"/>.</param>
     /// <param name="settings">The limits.</param>
@@ -29,15 +32,10 @@ internal sealed class MissingLocale(string problem, GroupSettings settings)
     /// <param name="save">The save.</param>
     /// <param name="backlog">The size of the steps.</param>
     /// <param name="isInDoubt">Whether this node's state was found to differ from another's.</param>
-    /// <param name="isVoter">Whether this node is a voter.</param>
-    public bool Accept(SaveEnded save, long backlog, bool isInDoubt, bool isVoter)
+    public bool Accept(SaveEnded save, long backlog, bool isInDoubt)
     {
         _usesSubstitute = save.Saved is { UsesSubstituteLocale: true };
         (_isConfirmed, _unconfirmed) = (_isConfirmed && _unconfirmed is null, save);
-
-        // The leader refuses commands only for the sake of voters, and they do not need a learner's steps.
-        if (!isVoter && backlog > 2 * MaxKept(save.Frozen.Terms.Limit, settings))
-            return true;
         return !_usesSubstitute && !isInDoubt && backlog >= Pile(settings);
     }
 

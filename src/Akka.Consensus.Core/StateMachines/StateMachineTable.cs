@@ -222,8 +222,9 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         }
 
         // The leader refuses commands long before, but only for the sake of voters.
-        if (machine.Registered is null && lane.Copy.Backlog > 4 * Settings.MachineBytes + Settings.MaxPendingBytes)
-            throw new CannotApplyException(machine.Lack);
+        var mayKeepAll = machine.Registered is null || lane.MissingLocale is not null;
+        if (mayKeepAll && lane.Copy.Backlog > 4 * Settings.MachineBytes + Settings.MaxPendingBytes)
+            throw new CannotApplyException(lane.MissingLocale?.Problem ?? machine.Lack);
         machine.Sessions.Add(id.Session);
         _results.Expect(id);
         Add(machine, lane, new Step(StepKind.Command, index, lane.Terms, id, apply.Command));

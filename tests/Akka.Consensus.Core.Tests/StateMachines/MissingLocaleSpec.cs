@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Tests.StateMachines;
 public sealed class MissingLocaleSpec
 {
     // A step takes about 130 bytes, so a sixteenth of the limit is about eight steps.
-    private static readonly GroupSettings Settings = new() { MachineBytes = 16 * 1024, SnapshotInterval = 3 };
+    private static readonly GroupSettings Settings = new() { MachineBytes = 16 * 1024, MaxPendingBytes = 1024, SnapshotInterval = 3 };
 
     private readonly MachineGroup _group = new(settings: Settings);
 
@@ -115,13 +115,14 @@ public sealed class MissingLocaleSpec
     }
 
     [Fact]
-    public void A_learner_should_keep_a_bounded_number_of_commands()
+    public void A_learner_that_keeps_too_many_commands_should_start_again_from_the_snapshot_of_a_voter()
     {
         Move([_group.Learner], usesSubstitute: true, fee: 7);
 
         Add(600);
 
-        Assert.InRange(_group.ReportOf(_group.Learner).Backlog, 0, 5 * Settings.MachineBytes / 2);
+        Assert.InRange(_group.ReportOf(_group.Learner).Backlog, 0, 4 * Settings.MachineBytes);
+        Assert.Null(_group.FindRefusal(MachineGroup.Name));
     }
 
     [Theory]
