@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Akka.Consensus.Cli;
 
 /// <summary>Converts the exception that ended a command into one line on stderr and an exit code.</summary>
@@ -5,7 +7,8 @@ internal static class Failures
 {
     public static int Report(Exception failure)
     {
-        Warn(failure is OperationRefusedException or InvalidDataException ? $"{failure.Message.TrimEnd('.')}." : failure.Message);
+        var text = Describe(failure);
+        Warn(failure is OperationRefusedException or InvalidDataException ? $"{text.TrimEnd('.')}." : text);
         return failure switch
         {
             CliException foreseen => foreseen.ExitCode,
@@ -13,6 +16,21 @@ internal static class Failures
             ConsensusUnavailableException or ConsensusOverloadedException => ExitCodes.Unavailable,
             _ => ExitCodes.Failure,
         };
+    }
+
+    /// <summary>The message of a failure, and that of its innermost cause unless the first includes it.</summary>
+    public static string Describe(Exception failure)
+    {
+        // The messages of these wrappers say nothing.
+        while (failure is AggregateException or TargetInvocationException or TypeInitializationException
+            && failure.InnerException is { } wrapped)
+            failure = wrapped;
+        var cause = failure;
+        while (cause.InnerException is { } inner)
+            cause = inner;
+        return failure.Message.Contains(cause.Message.Trim().TrimEnd('.'), StringComparison.Ordinal)
+            ? failure.Message
+            : $"{failure.Message.TrimEnd('.')}. Cause: {cause.Message}";
     }
 
     /// <summary>Writes a message on one line. Line breaks in it become spaces.</summary>

@@ -30,6 +30,6 @@ internal sealed class DirectConnection : IConnection
         await _client.Session.CloseAsync(ClientTimes.Shutdown);
         _client.Dispose();
         if (_client.Failure is { } failure)
-            Failures.Warn($"The client has failed: {failure.Message}");
+            Failures.Warn($"The client has failed: {Failures.Describe(failure)}");
     }
 }

@@ -111,7 +111,7 @@ internal static class UpCommand
             catch (Exception failure) when (failure is OperationRefusedException or ConsensusUnavailableException)
             {
                 // On a busy machine a new node may still be starting.
-                Terminal.Out.Line($"Attempt {attempt} of {Attempts} to add the new nodes has failed. {failure.Message}");
+                Terminal.Out.Line($"Attempt {attempt} of {Attempts} to add the new nodes has failed. {Failures.Describe(failure)}");
             }
         }
     }

@@ -49,10 +49,10 @@ internal static class CertificateFiles
 
     private static X509Certificate2 ReadPem(TlsSettings settings)
     {
-        if (settings.Key.Length > 0)
-            _ = Read(settings.Key, settings.NameOf("key"), () => File.ReadAllText(settings.Key));
+        if (settings.Key.Length > 0 && !Read(settings.Key, settings.NameOf("key"), () => HasKey(settings.Key)))
+            throw Unusable(settings.Key, settings.NameOf("key"), "has no private key in PEM format");
         var key = settings.Key.Length > 0 ? settings.Key : settings.Certificate;
-        if (settings.Key.Length == 0 && !File.ReadAllText(key).Contains("PRIVATE KEY", StringComparison.Ordinal))
+        if (settings.Key.Length == 0 && !HasKey(key))
             return X509CertificateLoader.LoadCertificateFromFile(settings.Certificate);
         var certificate = settings.Password.Length > 0
             ? Decrypt(settings, password => X509Certificate2.CreateFromEncryptedPemFile(settings.Certificate, password, key))
@@ -87,11 +87,15 @@ internal static class CertificateFiles
 
     private static bool IsPem(string path) => File.ReadAllText(path).Contains(PemBegin, StringComparison.Ordinal);
 
+    private static bool HasKey(string path) => File.ReadAllText(path).Contains("PRIVATE KEY", StringComparison.Ordinal);
+
     private static T Read<T>(string path, string name, Func<T> read)
     {
         try
         {
-            return read();
+            return string.IsNullOrWhiteSpace(File.ReadAllText(path))
+                ? throw Unusable(path, name, "is empty. Check the secret or the command that provides it")
+                : read();
         }
         catch (Exception failure)
             when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)

@@ -49,6 +49,7 @@ internal sealed class Certificates
     public Certificates(TlsSettings settings, Action<string> warn, Action<string> inform)
     {
         (_settings, _warn, _inform) = (settings, warn, inform);
+        UserStores.Locate();
         _judged = _seen = Digest();
         _current = Credentials.Read(settings);
     }

@@ -21,6 +21,7 @@ public sealed class TlsOptionsSpec : IDisposable
         File.WriteAllText(PathOf("authority.pem"), authority.Certificate.ExportCertificatePem());
         File.WriteAllText(PathOf("own.pem"), $"{own.ExportCertificatePem()}\n{own.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
         File.WriteAllText(PathOf("own-without-key.pem"), own.ExportCertificatePem());
+        File.WriteAllText(PathOf("empty.pem"), "\n");
     }
 
     /// <summary>Every combination of the source of the certificates and the source of check-name.</summary>
@@ -84,6 +85,10 @@ public sealed class TlsOptionsSpec : IDisposable
     [InlineData("own-without-key.pem", "missing.pem", "authority.pem", "(--key)", "(AKKA_CONSENSUS_KEY)")]
     [InlineData("missing.pem", null, "authority.pem", "(--certificate)", "(AKKA_CONSENSUS_CERTIFICATE)")]
     [InlineData("own.pem", null, "own-without-key.pem", "(--authority)", "(AKKA_CONSENSUS_AUTHORITY)")]
+    [InlineData("own-without-key.pem", "empty.pem", "authority.pem", "(--key) is empty", "(AKKA_CONSENSUS_KEY) is empty")]
+    [InlineData("own-without-key.pem", "authority.pem", "authority.pem", "(--key) has no", "(AKKA_CONSENSUS_KEY) has no")]
+    [InlineData("empty.pem", null, "authority.pem", "(--certificate) is empty", "(AKKA_CONSENSUS_CERTIFICATE) is empty")]
+    [InlineData("own.pem", null, "empty.pem", "(--authority) is empty", "(AKKA_CONSENSUS_AUTHORITY) is empty")]
     public void What_is_wrong_should_be_said_by_its_name(
         string? certificate, string? key, string? authority, string byOption, string byVariable)
     {
@@ -92,6 +97,19 @@ public sealed class TlsOptionsSpec : IDisposable
         AssertSaid(byOption, Choose([.. given.SelectMany(g => new[] { $"--{g.Item1}", PathOf(g.Item2!) })], NoFile, []));
         AssertSaid(byVariable, Choose([], NoFile,
             given.ToDictionary(g => $"AKKA_CONSENSUS_{g.Item1.ToUpperInvariant()}", g => PathOf(g.Item2!))));
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task Certificates_should_work_for_a_user_without_a_home_directory()
+    {
+        string[] homeless = ["--map-user=1000680000", "env", "-u", "HOME", $"{ClusterQuery.TimeoutVariable}=1s", Tool.Executable];
+
+        var ended = await Tool.EndAsync(Tool.Start("unshare",
+            [.. homeless, "health", "--certificate", PathOf("own.pem"), "--authority", PathOf("authority.pem")],
+            contacts: $"127.0.0.1:{FreePorts.Take(1)}"));
+
+        Assert.True(ended.ExitCode == ExitCodes.Unavailable, $"{ended}");
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

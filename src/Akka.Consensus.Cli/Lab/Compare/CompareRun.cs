@@ -71,7 +71,7 @@ internal sealed class CompareRun(ComparePlan plan, string folder, LineWriter pro
         }
         catch (CliException failure)
         {
-            Say(failure.Message);
+            Say(Failures.Describe(failure));
         }
     }
 
