@@ -33,7 +33,7 @@ public sealed class TlsHandshakeSpec : IDisposable
         using var socket = await node.AcceptSocketAsync();
 
         var accepted = Task.Run(() => handshake.Accept(socket, (IPEndPoint)socket.RemoteEndPoint!));
-        await using var stream = new SslStream(stranger.GetStream());
+        await using var stream = new SslStream(new DiscardsOwnFetches(stranger.Client, linked));
         await Record.ExceptionAsync(() => stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
         {
             ClientCertificateContext = SslStreamCertificateContext.Create(shown, additionalCertificates: null, offline: true),
@@ -67,5 +67,19 @@ public sealed class TlsHandshakeSpec : IDisposable
             akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
             akka.consensus.tls { certificate = {{Quoted(certificate)}}, authority = {{Quoted(root)}} }
             """);
+    }
+
+    /// <summary>
+    /// Windows builds the chain of a client's own certificate, and may fetch the link for that. It does so before it sends the certificate,
+    /// and the node can fetch only afterwards. So whatever has connected to the link before a write of the stranger is not the node.
+    /// </summary>
+    private sealed class DiscardsOwnFetches(Socket socket, TcpListener linked) : NetworkStream(socket)
+    {
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            while (linked.Pending())
+                linked.AcceptSocket().Dispose();
+            return base.WriteAsync(buffer, cancellationToken);
+        }
     }
 }
