@@ -53,6 +53,9 @@ internal sealed class ClusterConnection : IConnection
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAny(Locks.CloseAsync(), Task.Delay(ClientTimes.Shutdown));
+
+        // The ActorSystem closes them last, and a throttled process may exit before that. The nodes would log an error.
+        (ClientTransports.Get(_system).Transport as OutsideTransport)?.Connections?.Close();
         await Task.WhenAny(_system.Terminate(), Task.Delay(ClientTimes.Shutdown));
     }
 

@@ -14,6 +14,9 @@ internal sealed class Connections(TlsHandshake? tls, Action<object> post)
 {
     private static readonly TimeSpan ReconnectAfter = TimeSpan.FromMilliseconds(200);
 
+    // A node that hangs uses up all of it. The process has had its answers by then.
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<NodeAddress, Association> _associations = new();
     private readonly ConcurrentDictionary<NodeAddress, Association> _previous = new();
@@ -48,12 +51,12 @@ internal sealed class Connections(TlsHandshake? tls, Action<object> post)
             ? present.Problem
             : _previous.GetValueOrDefault(node)?.Problem;
 
-    /// <inheritdoc cref="Association.CloseAsync"/>
-    public Task CloseAsync()
+    /// <summary>Announces the end to each node, and waits briefly until they have closed. Then the process may exit.</summary>
+    public void Close()
     {
         lock (_lock)
             _isClosed = true;
-        return Task.WhenAll(_associations.Values.Select(association => association.CloseAsync()));
+        Task.WaitAll([.. _associations.Values.Select(association => association.CloseAsync())], CloseTimeout);
     }
 
     private Association? Open(NodeAddress node)

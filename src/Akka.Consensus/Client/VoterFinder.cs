@@ -25,7 +25,7 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, VoterSearch.TickInterval);
     }
 
-    protected override void PostStop() => _ = _transport.Connections?.CloseAsync();
+    protected override void PostStop() => _transport.Connections?.Close();
 
     protected override void OnReceive(object message)
     {

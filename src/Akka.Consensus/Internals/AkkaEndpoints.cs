@@ -20,6 +20,7 @@ internal static class AkkaEndpoints
     private static readonly Type? WriterType = RemoteType("EndpointWriter");
     private static readonly Type? ReaderType = RemoteType("EndpointReader");
     private static readonly Type? ShutDownType = RemoteType("ShutDownAssociation");
+    private static readonly Type? ClosedType = RemoteType("EndpointDisassociatedException");
     private static readonly Type? ConnectionType = RemoteType("Transport.ProtocolStateActor");
     private static readonly PropertyInfo? ConnectionState = ConnectionType?.GetProperty("StateData");
     private static readonly PropertyInfo? AwaitedReader = RemoteType("Transport.AssociatedWaitHandler")?.GetProperty("HandlerListener");
@@ -85,6 +86,9 @@ internal static class AkkaEndpoints
     /// </summary>
     public static bool MayBeNetworkFailure(Exception failure) => failure.GetType() == ShutDownType
         || (failure.GetType() == Disassociation!.DeclaringType && Disassociation.GetValue(failure) is null);
+
+    /// <summary>Whether the peer has closed its connection without announcing a shutdown.</summary>
+    public static bool IsClosedConnection(Exception failure) => failure.GetType() == ClosedType;
 
     /// <summary>Closes the connections to a peer. Akka opens another with the next message.</summary>
     public static void Close(Endpoint endpoint)

@@ -43,6 +43,8 @@ internal static class LocalActors
 
     public static bool HasStopped(this IActorRef actor) => CellOf(actor) is { IsTerminated: true };
 
+    public static bool HaveUserActorsStopped(this ActorSystem system) => ((ExtendedActorSystem)system).Guardian.HasStopped();
+
     /// <summary>Stops an actor ahead of its mailbox. Akka would stop its descendants only after their parent's current message.</summary>
     public static void StopTree(this IActorRef actor)
     {

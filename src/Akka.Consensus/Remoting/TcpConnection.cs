@@ -21,6 +21,9 @@ internal sealed class TcpConnection : AssociationHandle
     private static readonly TimeSpan Burst = TimeSpan.FromMicroseconds(100);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
+    // Akka.Remote's control frame DISASSOCIATE_SHUTTING_DOWN.
+    private static readonly ByteString ShuttingDown = ByteString.CopyFrom(0x12, 0x02, 0x08, 0x04);
+
     private readonly object _gate = new();
     private readonly Socket _socket;
     private readonly Stream? _tls;
@@ -113,6 +116,9 @@ internal sealed class TcpConnection : AssociationHandle
     /// <summary>Closes the connection when all buffered data is sent, at the latest after one second.</summary>
     public void Close()
     {
+        // Akka stops its connections without waiting for its own announcements. A peer that gets none logs an error.
+        if (_transport.IsTerminating)
+            Write(ShuttingDown);
         lock (_gate)
         {
             if (_isClosing)
@@ -125,8 +131,7 @@ internal sealed class TcpConnection : AssociationHandle
                 EndOutput();
         }
 
-        if (!_transport.Alarm.Set(CloseTimeout, End))
-            End();
+        EndSoon();
     }
 
     /// <summary>Starts a thread that is blocked most of the time.</summary>
@@ -199,8 +204,7 @@ internal sealed class TcpConnection : AssociationHandle
         }
         catch (Exception broken) when (broken is SocketException or ObjectDisposedException)
         {
-            // Part of a frame may have been sent, so nothing may follow it.
-            End();
+            StopWriting();
             return true;
         }
     }
@@ -223,8 +227,29 @@ internal sealed class TcpConnection : AssociationHandle
         catch (Exception)
         {
             // If the peer caused this, the reading thread reports why.
-            End();
+            StopWriting();
         }
+    }
+
+    /// <summary>
+    /// Part of a frame may have been sent, so nothing may follow it. Reading goes on: a peer that has exited may have announced that in
+    /// a frame which is still unread, and without it Akka logs an error.
+    /// </summary>
+    private void StopWriting()
+    {
+        lock (_gate)
+        {
+            _isClosing = true;
+            _waiting.Clear();
+        }
+
+        EndSoon();
+    }
+
+    private void EndSoon()
+    {
+        if (!_transport.Alarm.Set(CloseTimeout, End))
+            End();
     }
 
     private bool TakeWaiting()

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Threads;
 using Akka.Consensus.Tls;
 using Akka.Event;
@@ -79,6 +80,9 @@ internal sealed class TcpTransport : Transport
 
     /// <inheritdoc cref="TcpSettings.IsBigEndian"/>
     public bool IsBigEndian => _settings.IsBigEndian;
+
+    /// <summary>Whether the ActorSystem is terminating. Akka.Remote stops only after the application's actors.</summary>
+    public bool IsTerminating => System.HaveUserActorsStopped();
 
     /// <summary>Runs the timeouts of connections.</summary>
     public TimerThread Alarm { get; }

@@ -10,7 +10,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
 {
     private static readonly int[] All = [.. Enumerable.Range(0, Replicas.Count)];
 
-    [Fact(DisplayName = "A roll of the replicas under load should fail no sale, lose no lock or lease, and log no warning of ours")]
+    [Fact(DisplayName = "A roll under load should fail no sale, lose no lock or lease, and log no warning of ours or error about a CLI")]
     [Trait("Tier", "gate")]
     public async Task A_roll_should_go_unnoticed()
     {
@@ -21,7 +21,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         var beforeQuorum = replicas.Warnings.ToList();
 
         foreach (var replica in All)
-            await RestartAsync(replica, replicas, customers);
+            await Task.WhenAll(RestartAsync(replica, replicas, customers), PollAsync(replicas));
 
         await customers.StopAndJudgeAsync();
         output.WriteLine($"{customers.Sales} sales; longest stall {customers.LongestStall.TotalSeconds:0.00} s");
@@ -39,7 +39,11 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
     private static bool ConcernsUs(string line) => !line.Contains("HealthCheckService", StringComparison.Ordinal)
         && (Roles().Replace(line, "").Contains("consensus", StringComparison.OrdinalIgnoreCase)
             || line.Contains(nameof(Coordination.LeaseTimeoutException), StringComparison.Ordinal)
-            || line.Contains("[ActorSystem(shop)]", StringComparison.Ordinal));
+            || line.Contains("[ActorSystem(shop)]", StringComparison.Ordinal)
+            || IsErrorAboutClientOrLease(line));
+
+    private static bool IsErrorAboutClientOrLease(string line) => line.StartsWith("fail", StringComparison.Ordinal)
+        && (line.Contains("%2Fclient-", StringComparison.Ordinal) || line.Contains("Failed to get lease", StringComparison.Ordinal));
 
     [GeneratedRegex(@"roles?[ =]\[[^\]]*\]", RegexOptions.IgnoreCase)]
     private static partial Regex Roles();
@@ -51,6 +55,13 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         var customers = new Customers(replicas);
         await customers.UntilServedAsync(All);
         return customers;
+    }
+
+    /// <summary>One command with an ActorSystem, and one without. What they find depends on the restart's progress.</summary>
+    private static async Task PollAsync(Replicas replicas)
+    {
+        foreach (var command in new[] { "status", "health" })
+            await Tool.RunAsync([command], contacts: string.Join(',', All.Select(replicas.AddressOf)));
     }
 
     /// <summary>Stops a replica, waits until the others serve without it, and starts it again.</summary>

@@ -2,9 +2,11 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
 using Akka.Consensus.Tests.Hosting;
+using Akka.Event;
 using Akka.Remote;
 using Xunit;
 
@@ -77,6 +79,30 @@ public sealed class OutageSpec : ClusteredHosts
         _ = ReservedLock.HoldAsync(client, proof, ClusterLocks.Exited, granted: _ => { }, CancellationToken.None);
 
         await UntilAsync(() => ClusterOf(staying).State.Members.Count == 1);
+    }
+
+    [Fact]
+    public async Task A_leaving_member_whose_connection_closes_unannounced_should_cause_no_error()
+    {
+        var staying = await StartAsync();
+        var leaving = await StartAsync(hocon: "akka.coordinated-shutdown.phases.cluster-exiting.timeout = 1h");
+        await UntilUpAsync(staying, leaving);
+        var (system, mayExit) = (staying.System(), new TaskCompletionSource<Done>());
+        CoordinatedShutdown.Get(leaving.System()).AddTask(CoordinatedShutdown.PhaseClusterExiting, "test", () => mayExit.Task);
+        using var errors = Inbox.Create(system);
+        system.EventStream.Subscribe<Error>(errors.Receiver);
+        _ = leaving.StopAsync();
+        await UntilAsync(() => ClusterOf(staying).State.Members.Any(member => member.Status == Cluster.MemberStatus.Exiting));
+
+        // That is how Akka's reader reacts to a connection that has closed.
+        var endpoint = AkkaEndpoints.Find(system).Single(endpoint => endpoint.Peer == ClusterOf(leaving).SelfAddress);
+        system.Stop(endpoint.Reader.Self);
+
+        await UntilAsync(() => Warnings.Any(line => line.Contains("EndpointDisassociatedException", StringComparison.Ordinal)));
+        await endpoint.Supervisor.Self.Ask<ActorIdentity>(new Identify(0), Patience);
+        system.EventStream.Publish(new Error(null, "test", GetType(), "The end."));
+        Assert.Equal("The end.", $"{Assert.IsType<Error>(await errors.ReceiveAsync(Patience)).Message}");
+        mayExit.SetResult(Done.Instance);
     }
 
     private (TcpProxy Proxy, string Settings) BehindProxy()

@@ -117,6 +117,20 @@ public sealed class DirectClientSpec : IAsyncLifetime
         Assert.Contains("has shut down", await gated.Task.WaitAsync(Patience), StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_voter_that_is_too_slow_should_learn_that_it_has_given_up_the_connection()
+    {
+        await using var stalling = new TcpProxy(_port) { IsCut = (_, isAnswer) => isAnswer };
+        StartVoter();
+        var gated = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _voter.EventStream.Subscribe<LogEvent>(_voter.ActorOf(Props.Create(() => new GateListener(gated))));
+
+        using var client = new DirectClient([Contact.WithPort(stalling.Port)], Patient, tls: null, complain: _ => { });
+
+        Assert.Contains("has shut down", await gated.Task.WaitAsync(Patience), StringComparison.Ordinal);
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()

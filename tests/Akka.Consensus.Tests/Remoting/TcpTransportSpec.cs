@@ -2,8 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Remoting;
 using Akka.Event;
+using Akka.Remote.Transport;
+using Google.Protobuf;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Remoting;
@@ -151,7 +154,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         using var slow = await listener.AcceptSocketAsync();
         var transport = new TcpTransport(system, system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
         var connection = new TcpConnection(socket, tls: null, AddressOf(system), AddressOf(system), transport);
-        var frame = Google.Protobuf.ByteString.CopyFrom(new byte[64 * 1024]);
+        var frame = ByteString.CopyFrom(new byte[64 * 1024]);
         using var patience = new CancellationTokenSource(Patience);
 
         while (!connection.Ended.Task.IsCompleted)
@@ -163,6 +166,51 @@ public sealed class TcpTransportSpec : IAsyncLifetime
             await Task.Delay(10, patience.Token);
         }
 
+        await transport.Shutdown();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_shutdown_should_be_announced_even_if_Akka_omits_that(bool isClosedByAkka)
+    {
+        var system = Start(Ours);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var transport = new TcpTransport(system, system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+        await transport.Listen();
+        var handle = await transport.Associate(AddressOf(system).WithPort(((IPEndPoint)listener.LocalEndpoint).Port)).WaitAsync(Patience);
+        using var peer = await listener.AcceptTcpClientAsync();
+        using var received = new MemoryStream();
+
+        await system.Terminate().WaitAsync(Patience);
+        if (isClosedByAkka)
+            handle.Disassociate("the actor of the connection has stopped", NoLogger.Instance);
+        await Task.WhenAll(transport.Shutdown(), peer.GetStream().CopyToAsync(received)).WaitAsync(Patience);
+
+        Assert.Equal(Framed(Frames.ShuttingDown.ToByteArray()), received.ToArray());
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")] // Windows discards unread data when a connection is reset
+    public async Task The_last_frame_of_a_peer_should_be_read_although_a_write_to_it_has_failed()
+    {
+        var system = Start(Ours);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(listener.LocalEndpoint);
+        var transport = new TcpTransport(system, system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+        var connection = new TcpConnection(socket, tls: null, AddressOf(system), AddressOf(system), transport);
+        var events = new HandleEvents();
+        connection.ReadHandlerSource.SetResult(events);
+        using (var exiting = await listener.AcceptSocketAsync())
+            await exiting.SendAsync(Framed([7]));
+
+        await UntilAsync(() => !connection.Write(ByteString.CopyFrom(1)));
+        await Task.Run(connection.Read).WaitAsync(Patience);
+
+        Assert.Equal(ByteString.CopyFrom(7), Assert.IsType<InboundPayload>(events[0]).Payload);
         await transport.Shutdown();
     }
 
@@ -181,6 +229,13 @@ public sealed class TcpTransportSpec : IAsyncLifetime
     }
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
+
+    private static byte[] Framed(byte[] frame)
+    {
+        var buffer = new OutBuffer();
+        buffer.Add(frame);
+        return buffer.Bytes.ToArray();
+    }
 
     private ActorSystem Start(string transport, int port = 0)
     {
@@ -208,6 +263,11 @@ public sealed class TcpTransportSpec : IAsyncLifetime
             if (received.Count == count)
                 all.SetResult();
         });
+    }
+
+    private sealed class HandleEvents : List<IHandleEvent>, IHandleEventListener
+    {
+        public void Notify(IHandleEvent ev) => Add(ev);
     }
 
     private sealed class Warnings : ReceiveActor

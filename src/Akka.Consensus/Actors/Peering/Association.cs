@@ -153,6 +153,9 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             if (now >= _endAt)
             {
                 _failure ??= _hasAnswered ? "The peer has stopped responding." : Problem;
+
+                // A node that was only slow would log an error otherwise. The next connection has another address anyway.
+                Write(Frames.ShuttingDown);
                 End();
             }
             else if (now >= _heartbeatAt && _peer is not null)

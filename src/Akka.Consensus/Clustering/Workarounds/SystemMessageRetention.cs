@@ -21,11 +21,12 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    private readonly HashSet<UniqueAddress> _members = [];
+    private readonly Dictionary<UniqueAddress, MemberStatus> _members = [];
     private readonly HashSet<UniqueAddress> _discarding = [];
 
     // Read by Akka's endpoint actors.
     private volatile HashSet<Address> _staying = [];
+    private volatile HashSet<Address> _notLeaving = [];
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -50,7 +51,7 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
                 _discarding.Remove(gone.UniqueAddress);
                 break;
             case ClusterEvent.IMemberEvent happened:
-                _members.Add(happened.Member.UniqueAddress);
+                _members[happened.Member.UniqueAddress] = happened.Member.Status;
                 break;
             case Peer { Retains: true } peer:
                 _discarding.Remove(peer.Member);
@@ -61,7 +62,11 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
         }
 
         if (message is not Tick)
-            _staying = [.. _members.Except(_discarding).Select(member => member.Address)];
+        {
+            _staying = [.. _members.Keys.Except(_discarding).Select(member => member.Address)];
+            _notLeaving = [.. _members.Where(member => member.Value != MemberStatus.Leaving).Select(member => member.Key.Address)];
+        }
+
         foreach (var endpoint in AkkaEndpoints.Find(Context.System))
             Cover(endpoint.Supervisor, endpoint.Peer, (akkas, failure) => akkas.Decide(new IOException(failure.Message)));
 
@@ -73,14 +78,17 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
     private void Cover(ActorCell supervisor, Address peer, Func<IDecider, Exception, Directive> asClosed)
     {
         if (_staying.Contains(peer))
-            AkkaEndpoints.ChangeStrategy(supervisor, present => new Retaining(Retaining.Unwrap(present), IsTransient, asClosed));
+            AkkaEndpoints.ChangeStrategy(supervisor, old => new Retaining(Retaining.Unwrap(old), IsTransient, IsDeparture, asClosed));
 
         bool IsTransient(Exception failure) => AkkaEndpoints.MayBeNetworkFailure(failure) && _staying.Contains(peer);
+
+        // A member that shuts down may close its connections before Akka has announced that.
+        bool IsDeparture(Exception failure) => AkkaEndpoints.IsClosedConnection(failure) && !_notLeaving.Contains(peer);
     }
 
     public sealed record Peer(UniqueAddress Member, bool Retains) : INoSerializationVerificationNeeded;
 
-    private sealed class Retaining(SupervisorStrategy akkas, Predicate<Exception> isTransient,
+    private sealed class Retaining(SupervisorStrategy akkas, Predicate<Exception> isTransient, Predicate<Exception> isDeparture,
         Func<IDecider, Exception, Directive> asClosed) : OneForOneStrategy
     {
         private readonly SupervisorStrategy _akkas = akkas;
@@ -93,7 +101,7 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
         // Akka logs a warning for a closed connection.
         protected override void LogFailure(IActorContext context, IActorRef child, Exception cause, Directive directive)
         {
-            if (!isTransient(cause))
+            if (!isTransient(cause) && !isDeparture(cause))
                 base.LogFailure(context, child, cause, directive);
         }
     }

@@ -25,9 +25,6 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     // Beyond this many waiting messages, answers are dropped. The calls have limits of their own.
     private const int MaxWaiting = 4096;
 
-    // A node that hangs uses up all of it. The process has had its answers by then.
-    private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(100);
-
     private readonly Queue<object> _mailbox = new();
     private readonly Connections _connections;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -111,7 +108,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
         }
 
         shell?.Stop(isRestarting: false);
-        _connections.CloseAsync().Wait(CloseTimeout);
+        _connections.Close();
         _ended.SetResult();
     }
 
