@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Dispatch;
@@ -22,9 +21,8 @@ internal sealed class NodeLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
 
     // Akka.Remote logs each unreadable message, and an attacker can send any number of them.
     private const string Unreadable = "Deserialization failed for message";
-    private static readonly TimeSpan UnreadableInterval = TimeSpan.FromMinutes(1);
 
-    private long? _unreadableSaidAt;
+    private readonly LogLimit _limit = new();
 
     public NodeLogger()
     {
@@ -36,7 +34,7 @@ internal sealed class NodeLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
     {
         var text = $"{happened.Message}";
         var isUnreadable = text.StartsWith(Unreadable, StringComparison.Ordinal);
-        if (isUnreadable ? !IsFirstInAMinute() : IsNoise(happened, text))
+        if (isUnreadable ? !_limit.TryPass(Unreadable, subject: "") : IsNoise(happened, text))
             return;
 
         var level = happened.LogLevel().ToString()[..^"Level".Length].ToUpperInvariant();
@@ -44,15 +42,6 @@ internal sealed class NodeLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
             $"{happened.Timestamp:yyyy-MM-ddTHH:mm:ss.fffZ} {level} {happened.LogSource}: {text.ReplaceLineEndings(" ")}"));
         if (happened.Cause is { } cause && !isUnreadable)
             Terminal.Out.Lines(cause.ToString().Split('\n').Select(line => $"    {line.TrimEnd()}"));
-    }
-
-    /// <summary>Whether no unreadable message was logged in the last minute.</summary>
-    private bool IsFirstInAMinute()
-    {
-        if (_unreadableSaidAt is { } before && Stopwatch.GetElapsedTime(before) < UnreadableInterval)
-            return false;
-        _unreadableSaidAt = Stopwatch.GetTimestamp();
-        return true;
     }
 
     private static bool IsNoise(LogEvent happened, string text) =>

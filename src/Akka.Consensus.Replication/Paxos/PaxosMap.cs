@@ -1,4 +1,3 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.State;

@@ -7,7 +7,6 @@ using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Serialization;
-using Akka.Event;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Actors;
@@ -27,7 +26,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
     private readonly int _limit;
     private readonly LatencySampler _latency;
     private readonly Tunnels _tunnels;
-    private readonly RefusalLog _refusals = new(Context.GetLogger());
+    private readonly LogLimit _refusals = new();
 
     /// <param name="router">Finds this node's roles.</param>
     /// <param name="self">This node's id.</param>
@@ -53,7 +52,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
         else if (message is GetLatencyReport && Context.MailboxLength() < _limit)
             Sender.Tell(_latency.Report());
         else if (message is Packet { Message: CoordinatorRequest } fromOutside)
-            _refusals.Log(fromOutside, Sender);
+            Context.LogRefusal(fromOutside, _refusals);
         else if (message is not Packet { Message: ClientMessage { IsSound: true } asked } packet)
             Unhandled(message);
         else if (Context.MailboxLength() >= _limit)

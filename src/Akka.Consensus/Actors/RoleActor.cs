@@ -36,7 +36,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     private readonly WriteOrder<Effect> _writes;
     private readonly RoleJournal _journal;
     private readonly RoleMeter _meter;
-    private readonly RefusalLog _refusals;
+    private readonly LogLimit _refusals = new();
     private readonly TimeSpan _slowTickInterval;
     private readonly List<IEvent> _postponed = [];
     private Pace _pace;
@@ -50,7 +50,6 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         _backlog = new Backlog(consensus.Settings.NodeId, consensus.Settings.MaxBacklog, Context.MailboxLength);
         (PersistenceId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
         _meter = new RoleMeter(consensus.Settings, RolePaths.NameOf(role));
-        _refusals = new RefusalLog(_log, consensus.Peers.Senders);
         _slowTickInterval = consensus.Settings.Limits.ElectionTimeout / 4;
         _snapshots = new SnapshotWriter(SaveSnapshot);
         _sweeper = new JournalSweeper(DeleteMessages);
@@ -81,7 +80,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             if (identity.Refuses(packet))
                 _hooks.Refused(packet, Sender);
             else if (identity.Stamp == stamp && !_router.RefusesCopy(packet, Sender, _log) && !IsForPredecessor(packet))
-                _refusals.Log(packet, Sender);
+                Context.LogRefusal(packet, _refusals, _consensus.Peers.Senders);
             return true;
         }
 

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Client;
 /// <summary>The actor that runs a <see cref="RequestClientShell"/>.</summary>
 internal sealed class RequestClientActor : UntypedActor, IWithTimers
 {
-    private readonly RefusalLog _refusals = new(Context.GetLogger());
+    private readonly LogLimit _refusals = new();
     private readonly IClientTransport _transport;
     private readonly TimeSpan _tickInterval;
     private readonly RequestClientShell _shell;
@@ -36,7 +36,7 @@ internal sealed class RequestClientActor : UntypedActor, IWithTimers
         switch (message)
         {
             case Packet { Message: Unreadable } packet:
-                _refusals.Log(packet, Sender);
+                Context.LogRefusal(packet, _refusals);
                 break;
             case Packet packet when !_transport.IsAuthentic(packet, Sender, _shell.Address):
                 break; // the sender only claims to be a voter

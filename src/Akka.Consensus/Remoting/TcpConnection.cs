@@ -72,7 +72,8 @@ internal sealed class TcpConnection : AssociationHandle
         }
         catch (InvalidDataException nonsense)
         {
-            _transport.Strangers.Refused(RemoteAddress.ToString(), nonsense.Message);
+            if (_transport.Strangers.TryPass("foreign protocol", $"{RemoteAddress.Host} {nonsense.Message}"))
+                _transport.Log.Warning("Closed the connection from {0}: {1}.", RemoteAddress, nonsense.Message.TrimEnd('.'));
         }
         finally
         {

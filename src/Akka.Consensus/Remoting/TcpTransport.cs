@@ -65,7 +65,6 @@ internal sealed class TcpTransport : Transport
             inform: text => tlsLog.Info("{0}", text));
         if (_tls is not null)
             Handshakes.AddOrUpdate(system, _tls);
-        Strangers = new RefusalLog(text => Log.Warning("{0}", text), "Closed the connection from");
         _inbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         _outbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
@@ -75,8 +74,8 @@ internal sealed class TcpTransport : Transport
     /// <summary>The log of this transport and its connections.</summary>
     public ILoggingAdapter Log { get; }
 
-    /// <summary>Logs the connections of peers that speak another protocol.</summary>
-    public RefusalLog Strangers { get; }
+    /// <summary>Limits the log entries about peers that speak another protocol.</summary>
+    public LogLimit Strangers { get; } = new(maxSubjects: 256);
 
     /// <inheritdoc cref="TcpSettings.IsBigEndian"/>
     public bool IsBigEndian => _settings.IsBigEndian;

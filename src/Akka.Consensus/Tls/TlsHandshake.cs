@@ -15,9 +15,12 @@ namespace Akka.Consensus.Tls;
 internal sealed class TlsHandshake
 {
     private readonly Certificates _certificates;
-    private readonly RefusalLog _refusals;
+    private readonly Action<string> _warn;
 
-    private TlsHandshake(Certificates certificates, RefusalLog refusals) => (_certificates, _refusals) = (certificates, refusals);
+    // A refused peer tries again, from another port.
+    private readonly LogLimit _refusals = new(maxSubjects: 256);
+
+    private TlsHandshake(Certificates certificates, Action<string> warn) => (_certificates, _warn) = (certificates, warn);
 
     /// <summary>When this process's certificate or one of its issuers expires, in local time.</summary>
     public DateTime NotAfter => _certificates.Current.FirstToExpire.NotAfter;
@@ -39,7 +42,7 @@ internal sealed class TlsHandshake
         if (TlsSettings.Create(config) is not { } settings)
             return null;
         var certificates = new Certificates(settings, warn, inform ?? (_ => { }));
-        var handshake = new TlsHandshake(certificates, new RefusalLog(warn));
+        var handshake = new TlsHandshake(certificates, warn);
         new ExpiryNotice(() => certificates.Current.Expiry(settings), warn).Repeat(alarm, ExpiryNotice.Interval);
 
         // The alarm also ends locks at their deadlines, and must not wait for a disk.
@@ -101,8 +104,11 @@ internal sealed class TlsHandshake
         catch (Exception failure)
         {
             // Whatever a stranger sends, even a malformed certificate, must only end its own connection.
-            _refusals.Refused(peer, refused ?? "the TLS handshake failed "
-                + $"({(failure.InnerException ?? failure).Message.ReplaceLineEndings(" ").TrimEnd('.')})");
+            var reason = refused ?? "the TLS handshake failed "
+                + $"({(failure.InnerException ?? failure).Message.ReplaceLineEndings(" ").TrimEnd('.')})";
+            var withoutPort = peer.LastIndexOf(':') is > 0 and var colon ? peer[..colon] : peer;
+            if (_refusals.TryPass("refused handshake", $"{withoutPort} {reason}"))
+                _warn($"TLS: Refused {peer}: {reason.TrimEnd('.')}.");
             stream.Dispose();
             return null;
         }

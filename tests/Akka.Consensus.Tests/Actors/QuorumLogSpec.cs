@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Actors;
@@ -141,6 +142,31 @@ public sealed class QuorumLogSpec
             quorum.Watch(_now += TimeSpan.FromSeconds(1), second < 30 ? pending : pending with { Former = [new("a"), new("c"), new("d")] });
 
         _log.ShouldBe("c is unreachable", "^INFO .* a learner takes its place", "^WARNING .* former voters a, c, d");
+    }
+
+    [Fact(DisplayName = "A node that waits to be added should suggest recovery once, and only after a long wait")]
+    public void Recovery_should_be_suggested_only_after_a_long_wait()
+    {
+        var quorum = Run("name = a");
+
+        for (var second = 0; second < 20; second++)
+            quorum.WatchWait(TimeSpan.FromSeconds(second), Bootstrap.WaitsToBeAdded);
+        Assert.DoesNotContain("recover", Assert.Single(_log.All), StringComparison.Ordinal);
+
+        for (var second = 20; second < 200; second++)
+            quorum.WatchWait(TimeSpan.FromSeconds(second), Bootstrap.WaitsToBeAdded);
+        Assert.Single(_log.All, line => line.Contains("recover --help", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Each_reason_for_a_wait_should_be_logged_once_if_it_lasts()
+    {
+        var quorum = Run("name = a");
+
+        foreach (var reason in "aaaabaaaacccc")
+            quorum.WatchWait(_now += TimeSpan.FromSeconds(1), $"{reason}");
+
+        _log.ShouldBe("yet. a$", "yet. c$");
     }
 
     private static QuorumView View(string down, string? leader) => new([new("a"), new("b"), new("c")],

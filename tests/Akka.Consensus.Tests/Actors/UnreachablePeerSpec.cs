@@ -19,7 +19,7 @@ public sealed class UnreachablePeerSpec
     [Fact]
     public async Task No_message_should_reach_Akka_until_the_peer_listens_again()
     {
-        var gates = new Gates(TimeSpan.Zero, new PeerProblems(_log, TimeSpan.FromMilliseconds(100), isSeeking: () => true));
+        var gates = new Gates(TimeSpan.Zero, _log, TimeSpan.FromMilliseconds(100), isSeeking: () => true);
         gates.Close(_peer);
 
         await UntilAsync(() => gates.TryPass(_peer) || !_log.All.IsEmpty);
@@ -35,7 +35,7 @@ public sealed class UnreachablePeerSpec
     public async Task No_message_for_a_participant_should_reach_Akka_while_its_address_is_gated()
     {
         using var system = ActorSystem.Create("shop", "akka { loglevel = OFF, stdout-loglevel = OFF }");
-        var gates = new Gates(TimeSpan.FromHours(1), new PeerProblems(_log, TimeSpan.Zero, isSeeking: () => true));
+        var gates = new Gates(TimeSpan.FromHours(1), _log, TimeSpan.Zero, isSeeking: () => true);
         var routes = new ParticipantRoutes((ExtendedActorSystem)system, gates, () => []);
 
         // Without Akka.Remote, each message for another process is a dead letter.

@@ -10,7 +10,10 @@ namespace Akka.Consensus.Actors.Hooks;
 /// <summary>The hooks of an acceptor: records how far the log is chosen and who the members are, and logs this node's part.</summary>
 internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Action retire, ILoggingAdapter log) : RoleHooks
 {
-    private readonly AdmissionWatch _admission = new(consensus.Settings, log);
+    // The first voters do not start at the same moment.
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(3);
+
+    private readonly Episode _unadmitted = new();
     private bool _isSuperseded;
     private bool _isRemoved;
     private bool _hasWarnedOfBootstrap;
@@ -42,7 +45,34 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
     public override void Ticked(TimeSpan now)
     {
         if (consensus.Settings.Name.Length == 0 && !_isRemoved)
-            _admission.Watch(acceptor.Admission, now);
+            WatchAdmission(acceptor.Admission, now);
+    }
+
+    /// <summary>Logs why a node with a new journal does not vote.</summary>
+    private void WatchAdmission(Admission admission, TimeSpan now)
+    {
+        var (settings, id) = (consensus.Settings, consensus.Settings.NodeId);
+        if (admission.IsAdmitted && _unadmitted.IsReported)
+            log.Info(settings.Join ? "This node was added to the group."
+                : "Every voter has recorded this node's journal. This node now votes.");
+        var (reason, patience) = admission switch
+        {
+            { IsAdmitted: true } => (null, TimeSpan.Zero),
+            { MismatchReportedBy: { } by } => ($"{id} does not vote, because the journal in {settings.DataDirectory} is not the one that "
+                + $"{by} has on record for this voter. If the original journal still exists, stop this node and restore it. Otherwise "
+                + $"start a node with --join, a new id and an empty data directory, then run `akka-consensus members replace {id} "
+                + "--with ID`.", TimeSpan.Zero),
+            _ when !admission.Missing.Any() =>
+                ($"This node is waiting to be added to the group. Run `akka-consensus members add {id}`.", TimeSpan.Zero),
+            _ => ("A new group starts after each of its voters has been started once. Still waiting for: "
+                + $"{string.Join(", ", admission.Missing)}.", StartPatience),
+        };
+        if (!_unadmitted.IsDue(now, reason, patience))
+            return;
+        if (admission.MismatchReportedBy is null)
+            log.Info("{0}", reason);
+        else
+            log.Error("{0}", reason);
     }
 
     private void Publish()

@@ -18,7 +18,6 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
 {
     private readonly LeaderRole _proposer = role.Leader;
     private readonly RoleMeter _meter = new(consensus.Settings, RolePaths.NameOf(Role.Proposer));
-    private readonly WaitLog _wait = new(log);
     private readonly OtherGroupWatch _otherGroups = new(consensus, router, log);
     private Ballot _leader = Ballot.Zero;
     private (Ballot Leader, bool IsServing) _reported;
@@ -92,7 +91,7 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
         if (role.Roster.Voters > 0 && !_proposer.Membership.IsKnown)
         {
             role.Roster.Bootstrap.Search = consensus.Peers.Discovery.Search;
-            _wait.Watch(now, consensus.View.Waits = role.Roster.DescribeWait(now));
+            quorum.WatchWait(now, consensus.View.Waits = role.Roster.DescribeWait(now));
         }
 
         if (_proposer.Leader == _leader || _proposer.Leader == Ballot.Zero)

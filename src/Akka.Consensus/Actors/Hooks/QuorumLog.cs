@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
 using Akka.Event;
 
 namespace Akka.Consensus.Actors.Hooks;
@@ -29,6 +30,13 @@ internal sealed record QuorumView(ImmutableArray<NodeId> Voters, ImmutableArray<
 /// <summary>Logs each lasting change of the voters' reachability and of the quorum once. Not thread-safe.</summary>
 internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log, Func<QuorumView, Task<bool>> isBeingRemoved)
 {
+    private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(2);
+
+    // Nodes are added within seconds in a normal start, which must not suggest disaster recovery.
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(30);
+
+    private readonly Episode _wait = new();
+    private readonly Episode _notAdded = new();
     private readonly Dictionary<NodeId, Voter> _voters = [];
     private readonly Episode _noMajority = new();
     private readonly Episode _noLeader = new();
@@ -44,6 +52,18 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     private TimeSpan Timeout => settings.Limits.ElectionTimeout;
 
     private TimeSpan StartTime => 20 * Timeout;
+
+    /// <summary>Call this with each tick while a node with a name is in no group, with the reason if one is known.</summary>
+    public void WatchWait(TimeSpan now, string? reason)
+    {
+        if (_wait.IsDue(now, reason, ShortWait))
+            log.Info("This node is in no group yet. {0}", reason);
+        if (_notAdded.IsDue(now, reason == Bootstrap.WaitsToBeAdded || _notAdded.IsReported, LongWait))
+        {
+            log.Warning("This node has waited {0:0} s to be added to the group. If a majority of the voters is permanently lost, see "
+                + "`akka-consensus recover --help`.", LongWait.TotalSeconds);
+        }
+    }
 
     /// <summary>Call this with each tick, until the node shuts down.</summary>
     public void Watch(TimeSpan now, QuorumView view)

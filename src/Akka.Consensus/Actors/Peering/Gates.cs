@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Akka.Consensus.Remoting;
+using Akka.Event;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Actors.Peering;
@@ -15,10 +16,16 @@ namespace Akka.Consensus.Actors.Peering;
 /// that nobody reads, and the split brain resolver then downs both ends.
 /// </remarks>
 /// <param name="interval">Akka's <c>retry-gate-closed-for</c>.</param>
-/// <param name="problems">Takes the results of the tests.</param>
-internal sealed class Gates(TimeSpan interval, PeerProblems problems)
+/// <param name="log">Gets the reasons why a peer cannot be connected to: each once in an outage, and only if it lasts.</param>
+/// <param name="patience">How long a reason must last.</param>
+/// <param name="isSeeking">Whether this node has yet to find its voters. Otherwise the peer may have been stopped on purpose.</param>
+internal sealed class Gates(TimeSpan interval, ILoggingAdapter log, TimeSpan patience, Func<bool> isSeeking)
 {
+    // Pods get new addresses all the time, and the former ones never respond again.
+    private const int MaxProblems = 1024;
+
     private readonly ConcurrentDictionary<NodeAddress, Gate> _closed = new();
+    private readonly Dictionary<(HostAndPort Peer, string Reason), Episode> _problems = [];
 
     /// <summary>An attempt to connect has failed.</summary>
     public void Close(NodeAddress address) => _closed.TryAdd(address, new Gate(Clock.Now + interval));
@@ -28,7 +35,7 @@ internal sealed class Gates(TimeSpan interval, PeerProblems problems)
     {
         // Called for each message, so the usual case takes no lock.
         if (_closed.ContainsKey(address) && _closed.TryRemove(address, out _))
-            problems.Clear(HostAndPort.Of(address));
+            ClearProblems(HostAndPort.Of(address));
     }
 
     /// <summary>Whether a message may be sent now.</summary>
@@ -48,6 +55,35 @@ internal sealed class Gates(TimeSpan interval, PeerProblems problems)
         return false;
     }
 
+    /// <summary>An attempt to connect has failed, for a reason in sentences for an operator.</summary>
+    public void ReportProblem(HostAndPort peer, string reason)
+    {
+        lock (_problems)
+        {
+            if (_problems.Count >= MaxProblems)
+                _problems.Clear();
+            _problems.TryAdd((peer, reason), new Episode());
+            if (!_problems[(peer, reason)].IsDue(Clock.Now, holds: true, patience))
+                return;
+        }
+
+        const string Line = "This node cannot connect to the peer {0}. {1}";
+        if (isSeeking())
+            log.Warning(Line, peer, reason);
+        else
+            log.Info(Line, peer, reason);
+    }
+
+    /// <summary>A peer has responded.</summary>
+    public void ClearProblems(HostAndPort peer)
+    {
+        lock (_problems)
+        {
+            foreach (var problem in _problems.Keys.Where(problem => problem.Peer == peer))
+                _problems.Remove(problem);
+        }
+    }
+
     private void Test(NodeAddress address, Gate testing)
     {
         var peer = HostAndPort.Of(address);
@@ -62,7 +98,7 @@ internal sealed class Gates(TimeSpan interval, PeerProblems problems)
         {
             _closed.TryUpdate(address, new Gate(Clock.Now + interval), testing);
             if (_closed.ContainsKey(address))
-                problems.Report(peer, failure is SocketException socket ? Dialer.Explain(socket) : failure.Message);
+                ReportProblem(peer, failure is SocketException socket ? Dialer.Explain(socket) : failure.Message);
         }
     }
 

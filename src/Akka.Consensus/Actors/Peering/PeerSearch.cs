@@ -78,11 +78,11 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
             && association.Announced is not { IsCompleted: true, Result: not null });
         var working = addresses.Except(failed).ToList();
         foreach (var place in working.Where(asked.ContainsKey))
-            peers.Problems.Clear(HostAndPort.Of(place));
+            peers.Routes.Gates.ClearProblems(HostAndPort.Of(place));
         foreach (var place in failed.Where(place => working.Count == 0 || working.Exists(other => IsIpv6(other) == IsIpv6(place))))
         {
             if (peers.Discovery.IsSeeking && asked[place].Problem is { } reason)
-                peers.Problems.Report(HostAndPort.Of(place), reason);
+                peers.Routes.Gates.ReportProblem(HostAndPort.Of(place), reason);
         }
     }
 
@@ -106,14 +106,14 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
             var own = system.Provider.DefaultAddress;
             var addresses = _tcp.ResolveAll(name.Host);
             if (_unresolved.Remove(name))
-                peers.Problems.Clear(name);
+                peers.Routes.Gates.ClearProblems(name);
             return [.. addresses.Select(ip => own.WithHost(TcpTransport.HostOf(ip)).WithPort(name.Port))];
         }
         catch (SocketException failure)
         {
             _unresolved.Add(name);
             if (peers.Discovery.IsSeeking)
-                peers.Problems.Report(name, Dialer.Explain(failure));
+                peers.Routes.Gates.ReportProblem(name, Dialer.Explain(failure));
             return []; // its pod may not exist yet
         }
     }

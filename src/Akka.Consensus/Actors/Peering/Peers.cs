@@ -31,8 +31,9 @@ internal sealed class Peers
         Book = new AddressBook(settings.Limits.ElectionTimeout);
         Discovery = new Discovery(system, this, settings);
         Senders = new Senders(this, settings);
-        Problems = new PeerProblems(system.ConsensusLog("peers"), 10 * settings.Limits.ElectionTimeout, () => Discovery.IsSeeking);
-        Routes = new Routes(system, settings.Group, Problems);
+        var gates = new Gates(system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero),
+            system.ConsensusLog("peers"), 10 * settings.Limits.ElectionTimeout, () => Discovery.IsSeeking);
+        Routes = new Routes(system, settings.Group, gates);
         Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
     }
 
@@ -47,8 +48,6 @@ internal sealed class Peers
     public Discovery Discovery { get; }
 
     public Senders Senders { get; }
-
-    public PeerProblems Problems { get; }
 
     public ReportedProblems TransactionProblems { get; } = new();
 

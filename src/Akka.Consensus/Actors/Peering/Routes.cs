@@ -7,7 +7,7 @@ using NodeAddress = Akka.Actor.Address;
 namespace Akka.Consensus.Actors.Peering;
 
 /// <summary>The references through which this process sends to the roles of voters. Thread-safe.</summary>
-internal sealed class Routes(ExtendedActorSystem system, string group, PeerProblems problems)
+internal sealed class Routes(ExtendedActorSystem system, string group, Gates gates)
 {
     // A few for each voter. There are more only if voters change their addresses.
     private const int MaxReferences = 1024;
@@ -16,7 +16,7 @@ internal sealed class Routes(ExtendedActorSystem system, string group, PeerProbl
     private volatile bool _isSilent;
 
     /// <summary>The voters' addresses that cannot be connected to.</summary>
-    public Gates Gates { get; } = new(system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero), problems);
+    public Gates Gates => gates;
 
     /// <summary>Whether nothing is sent to other processes any more.</summary>
     public bool IsSilent => _isSilent;

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Locks.Session;
 internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHost
 {
     private readonly IActorRef _self = Context.Self;
-    private readonly RefusalLog _refusals = new(Context.GetLogger());
+    private readonly LogLimit _refusals = new();
     private readonly IClientTransport _transport;
     private readonly TimeSpan _tickInterval;
     private readonly LockClientShell _shell;
@@ -54,7 +54,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHo
         switch (message)
         {
             case Packet { Message: Unreadable } packet:
-                _refusals.Log(packet, Sender);
+                Context.LogRefusal(packet, _refusals);
                 break;
             case Packet packet when !_transport.IsAuthentic(packet, Sender, _shell.Address):
                 break; // the sender only claims to be a voter

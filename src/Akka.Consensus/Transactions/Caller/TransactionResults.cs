@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
 

@@ -35,7 +35,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly ParticipantTimers _timers = new(Context.System.Scheduler, Context.Self);
     private readonly ParticipantEffects _effects;
     private readonly BranchTraces _traces;
-    private readonly RefusalLog _refusals;
     private readonly VoteOwners _owners;
     private readonly ReplayCheck _replay;
     private readonly SnapshotSearch _search;
@@ -49,7 +48,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         _isOneJournal = isOneJournal;
         Wiring = new ParticipantWiring(Context);
-        _refusals = new RefusalLog(_log, Consensus.Get(Context.System).Peers.Senders);
         Role = new ParticipantRole(Wiring.Name, Wiring.Settings.Commit, isOneJournal)
         {
             StableName = Wiring.StableName,
@@ -408,7 +406,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                     turn.Go();
                 return true;
             case Packet packet when !Wiring.Authorizes(packet, Sender):
-                _refusals.Log(packet, Sender);
+                Context.LogRefusal(packet, LogLimit.Of(Context.System), Consensus.Get(Context.System).Peers.Senders);
                 return true;
             case Packet packet:
                 Role.ObserveWallClock(RequestTags.WallClock - Clock.Now, Output);

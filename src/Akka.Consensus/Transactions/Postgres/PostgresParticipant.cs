@@ -55,7 +55,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Actors.LogLimit _logLimit = Actors.LogLimit.Of(Context.System);
+    private readonly LogLimit _logLimit = LogLimit.Of(Context.System);
     private readonly DbDataSource _database;
     private readonly SqlOperation _execute;
     private readonly PreparedTransactions _prepared;
