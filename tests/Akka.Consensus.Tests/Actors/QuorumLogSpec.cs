@@ -99,12 +99,40 @@ public sealed class QuorumLogSpec
     [InlineData("c", true, 1)]
     public void A_stopping_node_should_ignore_connections_that_close_after_its_exit(string downBefore, bool hasExited, int warnings)
     {
-        var quorum = Run("");
+        var quorum = Run("", (2, downBefore, "b"));
 
-        quorum.WatchShutdown(View(downBefore, "b") with { HasExited = hasExited }, staying: 2 - downBefore.Length);
-        quorum.WatchShutdown(View("c", "b") with { HasExited = hasExited }, staying: 1);
+        ShutDown(quorum, hasExited, downBefore, "c", "c");
 
         Assert.Equal(warnings, _log.All.Count);
+    }
+
+    [Theory]
+    [InlineData("b")]
+    [InlineData("c")]
+    public void A_stopping_node_should_not_warn_if_its_first_view_after_the_exit_lacks_a_voter(string closed)
+    {
+        var quorum = Run("", (30, "", "b"));
+
+        ShutDown(quorum, hasExited: false, "");
+        ShutDown(quorum, hasExited: true, closed, closed, "bc");
+
+        Assert.Empty(_log.All);
+    }
+
+    [Fact]
+    public void A_stopping_node_should_not_warn_of_voters_that_respond_late()
+    {
+        ShutDown(Run("", (30, "", "b")), hasExited: false, "c", "", "b", "c", "");
+
+        Assert.Empty(_log.All);
+    }
+
+    [Fact]
+    public void A_stopping_node_should_warn_immediately_of_a_voter_that_has_just_shut_down()
+    {
+        ShutDown(Run("", (30, "", "b")), hasExited: true, "Cc");
+
+        _log.ShouldBe("^WARNING The group loses its quorum.* 1 of 3 voters");
     }
 
     [Theory]
@@ -127,8 +155,8 @@ public sealed class QuorumLogSpec
     {
         var quorum = Run("");
 
-        quorum.WatchShutdown(View(down, "a"), staying);
-        quorum.WatchShutdown(View(down, "a"), staying);
+        for (var second = 0; second < 3; second++)
+            quorum.WatchShutdown(TimeSpan.FromSeconds(second), View(down, "a"), staying);
 
         Assert.Equal(warnings, _log.All.Count);
     }
@@ -174,6 +202,12 @@ public sealed class QuorumLogSpec
     {
         Stopped = [.. down.Where(char.IsUpper).Select(id => new NodeId($"{char.ToLowerInvariant(id)}"))],
     };
+
+    private void ShutDown(QuorumLog quorum, bool hasExited, params string[] downInEachSecond)
+    {
+        foreach (var view in downInEachSecond.Select(down => View(down, "b") with { HasExited = hasExited }))
+            quorum.WatchShutdown(_now += TimeSpan.FromSeconds(1), view, staying: view.Reachable - 1);
+    }
 
     private QuorumLog Run(string settings, params (int Seconds, string Down, string? Leader)[] phases)
     {

@@ -117,14 +117,14 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
             {
                 // A shutdown can be over before the next heartbeat, but no member leaves the cluster before the others have seen that.
                 Stopped = voters.RemoveAll(id => !election.WasDrained(id) && !consensus.Peers.Departures.ContainsKey(id)),
-                HasExited = consensus.Peers.Departures.GetValueOrDefault(consensus.Settings.NodeId) == Cluster.MemberStatus.Exiting,
+                HasExited = consensus.Peers.HasExited,
                 Former = _proposer.Membership.Former,
                 HasLearners = _proposer.Membership.Members.Length > voters.Length,
             };
         consensus.View.LacksQuorum = view.Leader is null && view.Reachable < view.Majority;
         _otherGroups.Observe(now, hasQuorum: !consensus.View.LacksQuorum);
         if (_isShuttingDown)
-            quorum.WatchShutdown(view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
+            quorum.WatchShutdown(now, view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
         else
             quorum.Watch(now, view);
     }

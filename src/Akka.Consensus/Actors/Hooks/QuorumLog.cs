@@ -71,6 +71,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
         // An election is no outage, and nodes do not start at the same moment.
         _startedAt ??= now;
         var patience = _lastQuorumAt is null ? StartTime : 2 * Timeout;
+        WatchSilence(now, view);
         WatchVoters(now, view, patience);
         WatchQuorum(now, view, patience);
         WatchChange(now, view);
@@ -79,15 +80,20 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     }
 
     /// <summary>Call this with each tick of a shutdown. Voters that shut down at the same time learn of each other only then.</summary>
+    /// <param name="now">The time.</param>
     /// <param name="view">The group.</param>
     /// <param name="staying">How many other voters are reachable, and neither drained nor shutting down.</param>
-    public void WatchShutdown(QuorumView view, int staying)
+    public void WatchShutdown(TimeSpan now, QuorumView view, int staying)
     {
         if (_isStopJudged)
             return;
 
         // The others close their connections to a member that has left, so later views would show them as unreachable.
         _isStopJudged = view.HasExited;
+
+        // A voter that has only just fallen silent is busy, or this node has already left it. One that is down stays silent.
+        WatchSilence(now, view);
+        staying += view.Unreachable.Except(view.Stopped).Count(id => !_voters[id].Silence.IsReported);
         var isNeeded = view.Voters.Contains(settings.NodeId) && view.Reachable >= view.Majority && staying < view.Majority;
         if (!isNeeded || view is { Voters.Length: 1, HasLearners: false })
             return;
@@ -111,7 +117,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
             log.Warning("{0} {1}", loss, remedy);
     }
 
-    private void WatchVoters(TimeSpan now, QuorumView view, TimeSpan patience)
+    private void WatchSilence(TimeSpan now, QuorumView view)
     {
         foreach (var id in _voters.Keys.Where(id => !view.Voters.Contains(id)))
             _voters.Remove(id);
@@ -119,7 +125,15 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
         {
             if (!_voters.TryGetValue(id, out var voter))
                 _voters[id] = voter = new Voter { StartedAt = now };
-            var isUnreachable = view.Unreachable.Contains(id);
+            voter.Silence.IsDue(now, view.Unreachable.Contains(id), Timeout);
+        }
+    }
+
+    private void WatchVoters(TimeSpan now, QuorumView view, TimeSpan patience)
+    {
+        foreach (var id in view.Voters)
+        {
+            var (voter, isUnreachable) = (_voters[id], view.Unreachable.Contains(id));
             if (!isUnreachable && voter.Outage.IsReported)
                 log.Info("The voter {0} is reachable again.", id);
 
@@ -200,6 +214,9 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
 
     private sealed class Voter
     {
+        /// <summary>Never logged. It decides whether a shutdown of this node may count on the voter.</summary>
+        public Episode Silence { get; } = new();
+
         public Episode Outage { get; } = new();
 
         public Episode Shutdown { get; } = new();

@@ -54,6 +54,10 @@ internal sealed class Peers
     /// <summary>The nodes that were last seen in the Akka cluster as Leaving or Exiting.</summary>
     public ConcurrentDictionary<NodeId, Cluster.MemberStatus> Departures { get; } = new();
 
+    /// <summary>Whether this node has left the Akka cluster. One that is downed, or whose leave times out, never is Exiting.</summary>
+    public bool HasExited => Departures.GetValueOrDefault(_settings.NodeId) == Cluster.MemberStatus.Exiting
+        || Cluster.Cluster.Get(_system).IsTerminated;
+
     public Routes Routes { get; }
 
     /// <summary>The way to the participants of transactions.</summary>
