@@ -1,14 +1,15 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Coordination;
 
 namespace Akka.Consensus.Internals;
 
 /// <summary>The settings of a shard region that matter to leases and transactions.</summary>
 /// <param name="Role">The role of its members; null or empty for all.</param>
-/// <param name="HasLease">Whether its shards acquire leases.</param>
+/// <param name="Lease">The lease that its shards acquire; null for none.</param>
 /// <param name="Journal">The coordinator's journal plugin: empty for the default one, and null if it uses Distributed Data.</param>
 /// <param name="RemembersEntities">Whether a shard restarts its entities without a message.</param>
-internal sealed record ShardingSettings(string? Role, bool HasLease, string? Journal, bool RemembersEntities);
+internal sealed record ShardingSettings(string? Role, LeaseUsageSettings? Lease, string? Journal, bool RemembersEntities);
 
 /// <summary>
 /// The public API of Akka.Cluster.Sharding, which this package does not reference. Only a region's settings, message extractor and factory
@@ -71,7 +72,7 @@ internal static class AkkaSharding
     public static ShardingSettings? SettingsOf(IActorRef? region) =>
         IsKnown && IsRegion(region) && region.Argument(SettingsType!) is { } settings
         && Array.ConvertAll(Fields, f => f!.GetValue(settings)) is [var role, var lease, var mode, var journal, var remembers]
-            ? new(role as string, lease is not null, $"{mode}" == "Persistence" ? $"{journal}" : null, remembers is true)
+            ? new(role as string, lease as LeaseUsageSettings, $"{mode}" == "Persistence" ? $"{journal}" : null, remembers is true)
             : null;
 
     /// <summary>Whether the coordinator of a region loses its state in a failover.</summary>

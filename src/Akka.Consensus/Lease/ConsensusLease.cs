@@ -72,7 +72,8 @@ public sealed class ConsensusLease : Coordination.Lease
     /// closed. If that happens within about a second of the grant, it is called a second time, unless the caller has acquired or released
     /// since. Not called after a release. Null keeps the callback of an earlier acquire.</param>
     /// <returns>False if another holder has the lease, or if it was released meanwhile. Completes within
-    /// <c>lease-operation-timeout</c>.</returns>
+    /// <c>lease-operation-timeout</c>, except for Cluster Singleton and Cluster Sharding: they would log an error and ask again, so their
+    /// call keeps asking instead.</returns>
     /// <exception cref="LeaseTimeoutException">The cluster did not answer within the timeout, despite retries. If it grants the lease
     /// later, the lease is released.</exception>
     /// <exception cref="LeaseException">The locks are misconfigured or closed, or a singleton or shard is not recognized.</exception>
@@ -81,7 +82,7 @@ public sealed class ConsensusLease : Coordination.Lease
         var caller = LeaseOwners.Of(_system).Caller;
         return LeaseOwners.Of(_system).FindRefusal(caller, Settings, _isCreatedByAkka) is { } refusal
             ? Task.FromException<bool>(new LeaseException(refusal))
-            : HolderFor(caller).Acquire(caller, leaseLostCallback);
+            : HolderFor(caller).Acquire(caller, leaseLostCallback, repeats: IsCalledByAkka(caller));
     }
 
     /// <summary>Releases the lease. Further calls have no effect. Needs no thread of the caller's dispatcher.</summary>
@@ -111,6 +112,10 @@ public sealed class ConsensusLease : Coordination.Lease
             ? settings.WithTimeoutSettings(timeouts.WithHeartbeatTimeout(timeToLive))
             : settings;
     }
+
+    /// <summary>Not if the application's code runs in Akka's actor: a lease that wraps this one, or a shard's factory of Props.</summary>
+    private bool IsCalledByAkka(LeaseOwner? caller) => _isCreatedByAkka && caller?.Usage?.LeaseImplementation is { } path
+        && Type.GetType(_system.Settings.Config.GetString($"{path}.lease-class", "")) == typeof(ConsensusLease);
 
     private LeaseHolder HolderFor(LeaseOwner? caller) =>
         _holders.GetOrAdd(caller?.UniqueName ?? "", _ => new LeaseHolder(_system, Settings, caller?.UniqueName));

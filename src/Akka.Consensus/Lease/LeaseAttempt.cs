@@ -1,3 +1,5 @@
+using Akka.Consensus.Clustering.Leases;
+
 namespace Akka.Consensus.Lease;
 
 /// <summary>An acquire in progress.</summary>
@@ -9,8 +11,14 @@ internal sealed class LeaseAttempt
     /// <summary>The callback for a loss.</summary>
     public Action<Exception>? OnLost { get; set; }
 
-    /// <summary>Whether the lease is still wanted. If not, it is released when granted.</summary>
-    public bool IsWanted { get; set; } = true;
+    /// <summary>The singleton or shard for which it asks until the lease is granted; null if it asks once.</summary>
+    public LeaseOwner? RepeatsFor { get; init; }
+
+    /// <summary>Completes when the lease is no longer wanted. It is then released when granted.</summary>
+    public TaskCompletionSource Abandoned { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>A singleton's manager may stop without a release.</summary>
+    public bool IsWanted => !Abandoned.Task.IsCompleted && RepeatsFor is not { HasStopped: true };
 
     /// <summary>Completes, and never fails, when the attempt is over and an unwanted grant has been released.</summary>
     public Task Ended { get; set; } = Task.CompletedTask;

@@ -23,7 +23,10 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
     /// <inheritdoc cref="ConsensusLease.Token"/>
     public FencingToken? Token => Volatile.Read(ref _grant) is { IsHeld: true } held ? held.Handle.Token : null;
 
-    public Task<bool> Acquire(LeaseOwner? caller, Action<Exception>? onLost)
+    /// <param name="caller">The actor that asks; null if it is no actor.</param>
+    /// <param name="onLost">The callback for a loss.</param>
+    /// <param name="repeats">Whether only Akka's own singleton manager or shard sees the result.</param>
+    public Task<bool> Acquire(LeaseOwner? caller, Action<Exception>? onLost, bool repeats)
     {
         lock (_gate)
         {
@@ -37,8 +40,11 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
             _owner?.BeginWaiting();
             if (_attempt is not { IsWanted: true } attempt)
             {
+                // An attempt whose actor has stopped may still be granted, and is then released.
+                if (_attempt?.Abandoned.TrySetResult() == true)
+                    _ending = _attempt.Ended;
                 var before = _ending;
-                _attempt = attempt = new LeaseAttempt();
+                _attempt = attempt = new LeaseAttempt { RepeatsFor = repeats ? caller : null };
                 attempt.Ended = Task.Run(() => RunAsync(attempt, before));
             }
 
@@ -53,15 +59,10 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
         lock (_gate)
         {
             _owner?.EndWaiting(granted: null);
-            if (_attempt is { IsWanted: true } running)
-            {
-                running.IsWanted = false;
-                _ending = running.Ended;
-            }
+            if (_attempt?.Abandoned.TrySetResult() == true)
+                _ending = _attempt.Ended;
             else if (_grant?.TryRelease() == true)
-            {
                 _ending = users.IsCompleted ? _grant.Handle.ReleaseAsync() : ReleaseAfterAsync(users, _grant.Handle);
-            }
 
             // A shard blocks a pool thread in its PostStop until this completes. Hundreds of them would leave no thread for the answers.
             return caller is { IsShard: true } ? Task.FromResult(true) : ConfirmAsync(users, _ending);
@@ -78,7 +79,8 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
     {
         try
         {
-            var handle = await _lock.AcquireAsync(before, _owner).ConfigureAwait(false);
+            var asked = attempt.RepeatsFor is { } owner ? KeepAskingAsync(attempt, owner, before) : _lock.AcquireAsync(before, _owner);
+            var handle = await asked.ConfigureAwait(false);
             var grant = End(attempt, handle);
             attempt.Result.SetResult(grant is not null);
             if (grant is not null)
@@ -91,6 +93,42 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
             End(attempt, null);
             attempt.Result.SetException(failure);
         }
+    }
+
+    /// <summary>
+    /// Akka logs an error for each timeout, and a shard also for each refusal. Then it asks again. With a thousand shards, that buries
+    /// the log. So this asks again in Akka's place, after the same pause. <see cref="RefusedLeases"/> reports refusals that last.
+    /// </summary>
+    private async Task<LockHandle?> KeepAskingAsync(LeaseAttempt attempt, LeaseOwner owner, Task before)
+    {
+        while (attempt.IsWanted)
+        {
+            try
+            {
+                var handle = await _lock.AcquireAsync(before, owner).ConfigureAwait(false);
+                if (handle is not null || !owner.IsShard)
+                    return handle;
+            }
+            catch (LeaseTimeoutException timeout)
+            {
+                if (attempt.IsWanted)
+                    LogWait(owner, timeout);
+            }
+
+            await attempt.Abandoned.Task.WaitAsync(owner.Usage!.LeaseRetryInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return null;
+    }
+
+    private void LogWait(LeaseOwner owner, LeaseTimeoutException timeout)
+    {
+        if (!LogLimit.Of(system).TryPass("lease without a response", subject: ""))
+            return;
+        var waiting = LeaseOwners.Of(system).All.Count(other => other is { Usage: not null, HasStopped: false, WaitingSince: not null });
+        system.ConsensusLog().Error("{0} cannot start, and keeps asking for its lease. {1} Singletons and shards that wait in this "
+            + "process: {2}. Check the quorum with `akka-consensus status`.",
+            owner.Actor.Path.ToStringWithoutAddress(), timeout.Message, waiting);
     }
 
     /// <summary>

@@ -28,7 +28,7 @@ public abstract class ClusteredHosts : IAsyncLifetime
     protected static ShardOptions InDistributedData => new() { StateStoreMode = StateStoreMode.DData };
 
     /// <summary>Each text is the id of an entity, and of its shard.</summary>
-    protected static IMessageExtractor ByText { get; } = new ShardPerText();
+    internal static IMessageExtractor ByText { get; } = new ShardPerText();
 
     protected int Voters { get; set; } = 1;
 

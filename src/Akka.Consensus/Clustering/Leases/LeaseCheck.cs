@@ -94,7 +94,7 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
 
     private IEnumerable<ActorPath> FindUnleased() =>
         TopActors().Where(actor => actor.Argument<ClusterSingletonManagerSettings>() is { LeaseSettings: null })
-            .Concat(AkkaSharding.Regions(system).Where(r => AkkaSharding.SettingsOf(r) is { HasLease: false })).Select(a => a.Path);
+            .Concat(AkkaSharding.Regions(system).Where(r => AkkaSharding.SettingsOf(r) is { Lease: null })).Select(a => a.Path);
 
     private IEnumerable<IActorRef> TopActors() => ChildrenOf(system.FindLocal("user")).Concat(ChildrenOf(system.FindLocal("system")))
         .SelectMany(top => ChildrenOf(top).Prepend(top));

@@ -4,6 +4,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Locks;
+using Akka.Coordination;
 
 namespace Akka.Consensus.Clustering.Leases;
 
@@ -21,6 +22,7 @@ internal sealed class LeaseOwner
         var hostsEntities = actor.Argument<Func<string, Props>>() is not null;
         var (shard, singleton) = (hostsEntities ? AkkaSharding.SettingsOf(actor.Parent()) : null, actor.SingletonSettings());
         (_system, Actor, IsShard, _singletonName) = (system, actor, shard is not null, singleton?.SingletonName);
+        Usage = singleton?.LeaseSettings ?? shard?.Lease;
         HasNoMargin = (IsShard || IsSingletonManager) && DowningCheck.HasOurProvider(system);
 
         // Akka's name of a lease omits the role, and joins a shard's type and id with a hyphen. An application that selects the lease
@@ -40,6 +42,11 @@ internal sealed class LeaseOwner
     public bool IsShard { get; }
 
     public bool IsSingletonManager => _singletonName is not null;
+
+    /// <summary>Which lease Akka uses for this singleton or shard, and how often it asks; null for other actors.</summary>
+    public LeaseUsageSettings? Usage { get; }
+
+    public bool HasStopped => Actor.HasStopped();
 
     /// <summary>Null unless Akka may give another singleton or shard a lease of the same name.</summary>
     public string? UniqueName { get; }

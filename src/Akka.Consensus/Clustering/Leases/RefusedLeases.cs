@@ -53,7 +53,8 @@ internal sealed class RefusedLeases(ExtendedActorSystem system) : IExtension
         refusal.Problem = $"{owner.Actor.Path.ToStringWithoutAddress()} cannot start, because its lease '{held.Name}' is held by "
             + $"{held.Holder}{(held.Node is null ? "" : $" on {held.Node}")}, in session {held.Session}. Check whether that process is "
             + "stuck, or belongs to another cluster with the same system name.";
-        system.ConsensusLog().Warning("{0}", refusal.Problem);
+        if (LogLimit.Of(system).TryPass("refused lease", held.Name, "singletons and shards"))
+            system.ConsensusLog().Warning("{0}", refusal.Problem);
     }
 
     private async Task RepairAsync(LeaseOwner shard, Acquire request)
