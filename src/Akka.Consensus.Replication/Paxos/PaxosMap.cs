@@ -83,7 +83,7 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
     /// <summary>Reports a value that a mirror has left out.</summary>
     public void LogUnreadable(string key, Exception failure)
     {
-        if (_unreadable.TryPass($"value of the map '{Name}' that cannot be read", key))
+        if (_unreadable.TryPass("value that cannot be read", key, subjects: $"keys of the map '{Name}'"))
             _machines.Session.Log.Warning("A mirror of the map '{0}' leaves out the key '{1}'. {2}", Name, key, failure.Message);
     }
 
