@@ -10,7 +10,10 @@ internal sealed class RefusedAcquires(ClientSettings settings)
 {
     // Reported with the next tick, so that a caller that retries immediately cannot spin.
     private readonly List<NotAcquired> _early = [];
-    private readonly SortedDictionary<long, ClientOperation> _postponed = [];
+
+    // The deadlines of the postponed acquires. The sorted copy keeps a tick from visiting thousands of them.
+    private readonly Dictionary<long, TimeSpan> _postponed = [];
+    private readonly SortedSet<(TimeSpan Deadline, long Operation)> _byDeadline = [];
 
     /// <summary>The number of refusals that the next tick reports early. They count towards the client's limit of operations.</summary>
     public int Early => _early.Count;
@@ -20,9 +23,10 @@ internal sealed class RefusedAcquires(ClientSettings settings)
     public void Add(ClientOperation acquire, AcquireFailure reason, Effects effects)
     {
         var waitsForTimeout = reason == AcquireFailure.QueueTooLong && !settings.FailsEarlyOnHotLock;
-        if (waitsForTimeout && _postponed.Count < settings.MaxOperations)
+        if (waitsForTimeout && acquire.Deadline is { } deadline && _postponed.Count < settings.MaxOperations)
         {
-            _postponed.Add(acquire.Id, acquire);
+            _postponed.Add(acquire.Id, deadline);
+            _byDeadline.Add((deadline, acquire.Id));
             effects.Tell(new RefusalPostponed(acquire.Id));
         }
         else
@@ -37,23 +41,23 @@ internal sealed class RefusedAcquires(ClientSettings settings)
         foreach (var refusal in _early)
             effects.Tell(refusal);
         _early.Clear();
-        if (_postponed.Count == 0)
-            return;
-        foreach (var due in _postponed.Values.Where(acquire => now >= acquire.Deadline).ToList())
-            End(due.Id, AcquireFailure.QueueTooLong, effects);
+        while (_byDeadline.Count > 0 && _byDeadline.Min.Deadline <= now)
+            End(_byDeadline.Min.Operation, AcquireFailure.QueueTooLong, effects);
     }
 
     /// <summary>Fails an acquire now, if it waits here for its timeout.</summary>
     public void End(long operation, AcquireFailure reason, Effects effects)
     {
-        if (_postponed.Remove(operation))
-            effects.Tell(new NotAcquired(operation, reason));
+        if (!_postponed.Remove(operation, out var deadline))
+            return;
+        _byDeadline.Remove((deadline, operation));
+        effects.Tell(new NotAcquired(operation, reason));
     }
 
     /// <summary>Fails all acquires that wait here for their timeouts.</summary>
     public void EndAll(AcquireFailure reason, Effects effects)
     {
-        foreach (var operation in _postponed.Keys.ToList())
-            End(operation, reason, effects);
+        while (_byDeadline.Count > 0)
+            End(_byDeadline.Min.Operation, reason, effects);
     }
 }
