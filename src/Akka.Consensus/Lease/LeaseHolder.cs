@@ -118,6 +118,8 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
             await attempt.Abandoned.Task.WaitAsync(owner.Usage!.LeaseRetryInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        // The next attempt waits only for this one, which may have been abandoned before it has asked.
+        await before.WaitAsync(settings.TimeoutSettings.OperationTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return null;
     }
 
@@ -127,7 +129,8 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
             return;
         var waiting = LeaseOwners.Of(system).All.Count(other => other is { Usage: not null, HasStopped: false, WaitingSince: not null });
         system.ConsensusLog().Error("{0} cannot start, and keeps asking for its lease. {1} Singletons and shards that wait in this "
-            + "process: {2}. Check the quorum with `akka-consensus status`.",
+            + "process: {2}. Check the quorum with `akka-consensus status`. If there is one, see this log for why the member is not "
+            + "admitted to the cluster.",
             owner.Actor.Path.ToStringWithoutAddress(), timeout.Message, waiting);
     }
 
