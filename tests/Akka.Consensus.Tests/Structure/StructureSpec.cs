@@ -27,7 +27,7 @@ public sealed class StructureSpec
             [""],
             ["Configuration"],
             ["Members"],
-            ["Election"],
+            ["Election", "Seats"],
             ["MultiPaxos", "SinglePaxos"],
             ["Sessions"],
             ["StateMachines"],

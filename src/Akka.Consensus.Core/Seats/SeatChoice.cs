@@ -1,0 +1,104 @@
+namespace Akka.Consensus.Core.Seats;
+
+/// <summary>
+/// Decides which seat a starting process takes: a voter's if one is free, and a spare one if a majority of the voters runs. Otherwise it
+/// reserves the seat of a silent or stopping voter. Its node's id is then known, so the application can start while it waits.
+/// </summary>
+internal class SeatChoice(long process, SeatSettings settings, SeatView view)
+{
+    // Each new seat comes with challenges to this many others, so the seats of crashed processes are freed faster than they are added.
+    private const int SweptSeats = 3;
+
+    // The removed seats whose journals were searched for transactions, by the row of their last take.
+    private readonly Dictionary<long, bool> _hasTransactions = [];
+    private TimeSpan? _askedAt;
+
+    /// <summary>Finds out whether the removed seat that would be taken may have unfinished transactions.</summary>
+    public IEnumerable<Statement> Inspect(Outcome outcome)
+    {
+        if (FindSpare(view.WithoutSilent(process)) is not { } seat || !NeedsInspection(seat))
+            yield break;
+        var hasRows = false;
+        foreach (var stream in settings.TransactionStreams)
+        {
+            var highest = new ReadHighest(seat.Prefix + stream);
+            yield return highest;
+            if ((outcome.Failure = highest.Failure) is not null)
+                yield break;
+            hasRows |= highest.Number > seat.RowBase;
+        }
+
+        _hasTransactions[seat.TakenIn] = hasRows;
+    }
+
+    /// <summary>The table with this process's next step.</summary>
+    public SeatTable Next(SeatTable table)
+    {
+        if (table.Seats.IsEmpty)
+            return Found(table);
+        var open = table.Needed.Where(IsOpen).ToList();
+        if (open.Find(seat => seat.IsFree) is { } free)
+            return Take(table, free);
+        if (!table.Needed.Any(seat => seat.IsFree && AwaitsSuccessor(seat)) && table.IsMajority(Stays))
+            return TakeSpare(table);
+        if (!view.IsRecent(table.AskedIn) || table.Needed.Any(seat => IsUnknown(seat) && seat.ChallengedIn == 0))
+            return ChallengeVoters(table) with { AskedIn = table.Next };
+        _askedAt ??= view.Now;
+        var hasWaited = view.HasWaited(_askedAt);
+        if (table.OfVoters.FirstOrDefault(seat => IsOpen(seat) && (IsUnknown(seat) ? hasWaited : seat.IsStopping)) is { } awaited)
+            return table.With(awaited with { Successor = process, ReservedIn = table.Next });
+        return hasWaited ? TakeSpare(table) : table;
+    }
+
+    /// <summary>Takes a free seat. The voters answer its challenges with their addresses.</summary>
+    public SeatTable Take(SeatTable table, Seat seat) =>
+        ChallengeVoters(table.With(seat.TakenBy(process, settings.TakeoverWait, table.Next)));
+
+    /// <summary>Only a journal that no quorum and no transaction can need is discarded.</summary>
+    protected virtual bool MayDiscard(Seat seat) =>
+        seat.IsRemoved && (seat.IsHandedOver || seat.IsDamaged || !_hasTransactions[seat.TakenIn]);
+
+    private SeatTable Found(SeatTable table)
+    {
+        var first = Seat.Create(index: 0, generation: 0, process, table.Next);
+        return Take(table, first) with { Voters = [first.Id] };
+    }
+
+    private SeatTable TakeSpare(SeatTable table)
+    {
+        if (FindSpare(table) is { } spare)
+        {
+            return NeedsInspection(spare)
+                ? table
+                : Take(table, MayDiscard(spare) ? Seat.Create(spare.Index, spare.Generation + 1, process, table.Next) : spare);
+        }
+
+        var swept = table.Challenging(table.Seats.Except(table.Needed).Where(seat => IsUnknown(seat) && seat.ChallengedIn == 0)
+            .OrderBy(seat => seat.AnsweredIn).Take(SweptSeats));
+        return table.Seats.Length == SeatTable.MaxSeats
+            ? swept
+            : Take(swept, Seat.Create(table.Seats.Length, generation: 0, process, table.Next));
+    }
+
+    // A member comes first, because its coordinator may have transactions to finish.
+    private Seat? FindSpare(SeatTable table) => table.Seats.Except(table.Needed)
+        .Where(seat => seat.IsFree && (seat.IsRemoved || !seat.IsDamaged) && !HasSuccessor(seat))
+        .MinBy(seat => (seat.Successor != 0, seat.IsRemoved));
+
+    private bool NeedsInspection(Seat seat) =>
+        seat is { IsRemoved: true, IsHandedOver: false, IsDamaged: false } && !_hasTransactions.ContainsKey(seat.TakenIn);
+
+    private SeatTable ChallengeVoters(SeatTable table) => table.Challenging(table.Needed.Where(IsUnknown));
+
+    private bool IsUnknown(Seat seat) => !seat.IsFree && !view.IsRecent(seat.AnsweredIn);
+
+    private bool Stays(Seat seat) => !seat.IsFree && !IsUnknown(seat) && !seat.IsStopping;
+
+    private bool HasSuccessor(Seat seat) => seat.Successor != 0 && view.IsRecent(seat.ReservedIn) && !view.Exited.Contains(seat.Successor);
+
+    /// <summary>Whether a successor may still answer.</summary>
+    private bool AwaitsSuccessor(Seat seat) =>
+        seat.Successor != 0 && !HasSuccessor(seat) && !view.Exited.Contains(seat.Successor) && !view.HasWaited(_askedAt);
+
+    private bool IsOpen(Seat seat) => !seat.IsDamaged && !HasSuccessor(seat) && !AwaitsSuccessor(seat);
+}

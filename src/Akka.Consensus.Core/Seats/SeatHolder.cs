@@ -1,0 +1,236 @@
+namespace Akka.Consensus.Core.Seats;
+
+internal enum SeatPhase
+{
+    Choosing,
+
+    /// <summary>The process has reserved a seat that another still holds.</summary>
+    Waiting,
+
+    Held,
+
+    /// <summary>The seat is released or lost. That is final.</summary>
+    Ended,
+}
+
+/// <summary>What a process leaves behind when it releases its seat.</summary>
+internal readonly record struct Farewell(bool IsHandedOver = false, bool IsRemoved = false, bool IsDamaged = false);
+
+/// <summary>
+/// One process's part in the protocol of seats: it takes a seat, confirms it, and releases it. The rules are numbered as in
+/// docs/internals/protocols.md. The shell repeats <see cref="Step"/>, and may run the procedures of a <see cref="DatabaseJournal"/>
+/// between its statements.
+/// </summary>
+/// <remarks>
+/// An insert proves nothing, because the number of a deleted row is free again. Each phase begins with a read of the last row.
+/// </remarks>
+/// <param name="process">A random number other than 0 that identifies this process.</param>
+/// <param name="settings">The times.</param>
+/// <param name="view">Reads the table.</param>
+/// <param name="choice">Chooses the seat.</param>
+/// <param name="rows">Checks the seat's journal after a failure.</param>
+internal class SeatHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowCheck rows)
+{
+    private readonly SeatUpkeep _upkeep = new(settings, view);
+    private TimeSpan? _challengeAt;
+
+    public SeatView View => view;
+
+    public RowCheck Rows => rows;
+
+    /// <summary>Set by the shell.</summary>
+    public NodeStatus Node { get; set; } = NodeStatus.Starting;
+
+    public SeatPhase Phase { get; private set; }
+
+    /// <summary>The seat as it was reserved, and then as it was taken; null before. Its id never changes.</summary>
+    public Seat? Seat { get; private set; }
+
+    /// <summary>Rule 2: the node may read its journal. Every write of a former holder that counted is there.</summary>
+    public virtual bool MayOpenJournal => Phase == SeatPhase.Held;
+
+    /// <summary>Rule 4: until this time, messages may leave the node.</summary>
+    public TimeSpan HeldUntil { get; private set; } = TimeSpan.MinValue;
+
+    /// <summary>Rule 7: whether this node bootstraps the group. Only the first id of the table does, and its journal outlives it.</summary>
+    public virtual bool IsFounder => Seat is { Index: 0, Generation: 0 } && view.Table.Revision == 0;
+
+    /// <summary>Why the process must exit; null if it need not.</summary>
+    public string? Loss { get; private set; }
+
+    /// <summary>Why the last step failed; null if it succeeded.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>The time until the next step.</summary>
+    public TimeSpan Interval => Phase == SeatPhase.Held ? settings.PollInterval : settings.PollInterval / 2;
+
+    /// <summary>The other processes that are known to use this very database, and so may be contacted.</summary>
+    public IEnumerable<Seat> Peers =>
+        view.Table.Seats.Where(seat => seat.Holder != process && seat.Address.Length > 0 && view.IsRecent(seat.AnsweredIn));
+
+    /// <summary>Whether this is a voter, and a process that has just taken a spare seat could take its vote.</summary>
+    public bool ExpectsLearner => Phase == SeatPhase.Held && Node.Membership.IsVoter(Seat!.Id) && view.Table.Seats.Any(seat =>
+        seat is { IsFree: false, IsStopping: false } && view.IsRecent(seat.TakenIn) && !Node.Membership.IsVoter(seat.Id));
+
+    public static SeatHolder Create(long process, SeatSettings settings)
+    {
+        var rows = new RowCheck();
+        var view = new SeatView(settings, rows);
+        return new SeatHolder(process, settings, view, new SeatChoice(process, settings, view), rows);
+    }
+
+    /// <summary>Tells an operator what this process or its group waits for; null if for nothing.</summary>
+    public string? DescribeWait() => Phase switch
+    {
+        SeatPhase.Choosing when view.Table.Seats.Length == SeatTable.MaxSeats =>
+            $"All {SeatTable.MaxSeats} seats are held. Run fewer replicas with this option, and the others as clients.",
+        SeatPhase.Choosing => "This process asks the holders of the voters' seats whether they run.",
+        SeatPhase.Waiting when view.Table.Seats[Seat!.Index] is { IsStopping: false } seat && view.RemainingWait(seat) is { } remaining =>
+            $"This process waits {Math.Max(1, Math.Ceiling(remaining.TotalSeconds))} s more for the seat {seat.Name} "
+            + "(akka.consensus.seats.takeover-wait). Its holder is silent, but may only have lost the database.",
+        SeatPhase.Waiting => $"This process waits for the seat {Seat!.Name}, whose holder is stopping. If that was killed, the wait ends "
+            + $"after {Math.Ceiling((view.RemainingWait(view.Table.Seats[Seat.Index]) ?? Seat.Wait).TotalSeconds)} s at most.",
+        SeatPhase.Held => _upkeep.DescribeLoss(Seat!),
+        _ => null,
+    };
+
+    /// <summary>Reads the table, and changes it if that is due.</summary>
+    public IEnumerable<Statement> Step()
+    {
+        var outcome = new Outcome();
+        foreach (var statement in Refresh(outcome))
+            yield return statement;
+        foreach (var statement in !outcome.HasFailed && Phase == SeatPhase.Choosing ? choice.Inspect(outcome) : [])
+            yield return statement;
+        foreach (var statement in outcome.HasFailed ? [] : Change(Decide(), outcome))
+            yield return statement;
+        Failure = outcome.Failure;
+    }
+
+    /// <summary>Succeeds only if the seat was still this process's after the call (rule 3).</summary>
+    public IEnumerable<Statement> Confirm(Outcome outcome)
+    {
+        foreach (var statement in Refresh(outcome))
+            yield return statement;
+        if (Phase != SeatPhase.Held)
+            outcome.Failure = Loss ?? "This process does not hold its seat.";
+    }
+
+    /// <summary>Frees the seat, or withdraws the reservation. Repeat it while it fails.</summary>
+    public IEnumerable<Statement> Release(Farewell farewell, Outcome outcome)
+    {
+        EndBeforeRelease();
+        foreach (var statement in view.Read(outcome))
+            yield return statement;
+        var table = view.Table;
+        if (outcome.HasFailed || table.Seats.FirstOrDefault(s => s.Holder == process || s.Successor == process) is not { } seat)
+            yield break;
+        var left = seat.Holder != process ? seat with { Successor = 0 } : seat.Freed() with
+        {
+            IsHandedOver = farewell.IsHandedOver,
+            IsRemoved = seat.IsRemoved || farewell.IsRemoved,
+            IsDamaged = farewell.IsDamaged,
+        };
+        foreach (var statement in Change(table.With(left).With(Node.Membership), outcome))
+            yield return statement;
+        if (!outcome.HasFailed && view.Table.Seats.Any(s => s.Holder == process))
+            outcome.Failure = "The table of seats has changed.";
+    }
+
+    /// <summary>Rule 6. A successor need not wait, so nothing may count or leave the node once the release may be stored.</summary>
+    protected virtual void EndBeforeRelease() => End(reason: null);
+
+    /// <summary>Rule 4. With an open challenge, another process may have begun its wait before this read.</summary>
+    protected virtual TimeSpan? ValidUntil(Seat own, TimeSpan currentAt) => own.ChallengedIn == 0 ? currentAt + settings.Validity : null;
+
+    protected void End(string? reason)
+    {
+        if (Phase != SeatPhase.Ended)
+            (Phase, HeldUntil, Loss) = (SeatPhase.Ended, TimeSpan.MinValue, reason);
+    }
+
+    private IEnumerable<Statement> Refresh(Outcome outcome)
+    {
+        foreach (var statement in view.Read(outcome))
+            yield return statement;
+        if (!outcome.HasFailed)
+            Follow(view.Table);
+        foreach (var statement in outcome.HasFailed ? [] : rows.Run(outcome))
+            yield return statement;
+        if ((view.Loss ?? rows.Loss) is { } loss)
+            End($"{loss} Restart all replicas.");
+        if (!outcome.HasFailed && Phase == SeatPhase.Held && ValidUntil(view.Table.Seats[Seat!.Index], view.CurrentAt) is { } until)
+            HeldUntil = until > HeldUntil ? until : HeldUntil;
+    }
+
+    private void Follow(SeatTable table)
+    {
+        var held = table.Seats.FirstOrDefault(seat => seat.Holder == process);
+        var same = table.Seats.FirstOrDefault(seat => seat.Id == Seat?.Id);
+        switch (Phase)
+        {
+            case SeatPhase.Held when held?.TakenIn != Seat!.TakenIn:
+                End($"The seat {Seat.Name} was given up, because this process did not reach the database for "
+                    + "akka.consensus.seats.takeover-wait. Restart the process.");
+                break;
+            case SeatPhase.Choosing or SeatPhase.Waiting when held is not null:
+                (Phase, Seat) = (SeatPhase.Held, held);
+                break;
+            case SeatPhase.Choosing when table.Seats.FirstOrDefault(seat => seat.Successor == process) is { } reserved:
+                (Phase, Seat) = (SeatPhase.Waiting, reserved);
+                break;
+            case SeatPhase.Waiting when same is null || same.Successor != process || same.IsDamaged
+                || same is { IsFree: false, IsStopping: false, ChallengedIn: 0 }:
+                End($"This process has waited for the seat {Seat!.Name}, which is not available after all. Restart it to take another.");
+                break;
+        }
+    }
+
+    private SeatTable Decide()
+    {
+        var table = view.WithoutSilent(process);
+        switch (Phase)
+        {
+            case SeatPhase.Choosing:
+                return choice.Next(table);
+            case SeatPhase.Waiting:
+                return Await(table, table.Seats[Seat!.Index]);
+            case SeatPhase.Held:
+                table = _upkeep.Next(table, table.Seats[Seat!.Index], Node);
+                if (!_upkeep.MustRestart)
+                    return table;
+                End($"The group has no quorum, and a voter's seat is free. Restart this process, which holds {Seat.Name}, to take it.");
+                break;
+        }
+
+        return view.Table;
+    }
+
+    private SeatTable Await(SeatTable table, Seat seat)
+    {
+        if (seat.IsFree)
+            return choice.Take(table, seat);
+        if (table.AskedIn > seat.ReservedIn)
+            seat = seat with { ReservedIn = table.Next };
+
+        // A stopping holder may be killed before it releases the seat.
+        _challengeAt = seat.ChallengedIn == 0 ? _challengeAt ?? view.Now + 2 * settings.PollInterval : null;
+        return table.With(view.Now >= _challengeAt ? seat.Challenged(table.Next) : seat);
+    }
+
+    private IEnumerable<Statement> Change(SeatTable next, Outcome outcome)
+    {
+        if (ReferenceEquals(next, view.Table))
+            yield break;
+        var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
+        yield return insert;
+        foreach (var statement in Refresh(outcome))
+            yield return statement;
+
+        // Losing the race for a number is no failure of the database.
+        if (!outcome.HasFailed && view.Table.Number < next.Next)
+            rows.HasFailed(insert, outcome);
+        if (insert.Failure is null && next.Next % SeatView.KeptRows == 0)
+            yield return new DeleteRows(SeatTable.Stream, upTo: next.Next - SeatView.KeptRows);
+    }
+}

@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+
+namespace Akka.Consensus.Core.Seats;
+
+/// <summary>The times of a process that takes a seat. Immutable.</summary>
+/// <param name="TakeoverWait">How long a challenge to this process must stay unanswered before another may take its seat.</param>
+/// <param name="ClockDrift">The largest relative difference between the rates of two clocks.</param>
+internal sealed record SeatSettings(TimeSpan TakeoverWait, double ClockDrift)
+{
+    /// <summary>The streams of a seat's journal that unfinished transactions may need, without the seat's prefix.</summary>
+    public ImmutableArray<string> TransactionStreams { get; init; } = [];
+
+    /// <summary>The time between two reads of a holder.</summary>
+    public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a running process may take to answer. Only availability depends on it.</summary>
+    public TimeSpan Patience => TimeSpan.FromTicks(Math.Min(10 * PollInterval.Ticks, TakeoverWait.Ticks / 2));
+
+    /// <summary>How long a read of the table confirms a hold, from the moment at which it was sent (rule 4).</summary>
+    public TimeSpan Validity => TakeoverWait * (1 - 2 * ClockDrift);
+}

@@ -1,0 +1,70 @@
+using Akka.Consensus.Core.Members;
+
+namespace Akka.Consensus.Core.Seats;
+
+/// <summary>What the shell knows about the node that runs on a seat. Immutable.</summary>
+/// <param name="Address">The process's Akka address; empty until it has one.</param>
+/// <param name="Membership">The newest membership that the node knows to be chosen.</param>
+internal sealed record NodeStatus(string Address, Membership Membership)
+{
+    public static NodeStatus Starting { get; } = new("", Membership.Unknown);
+
+    public bool Leads { get; init; }
+
+    /// <summary>Whether the node reaches no leader and no majority of the voters.</summary>
+    public bool LacksQuorum { get; init; }
+
+    public bool IsStopping { get; init; }
+}
+
+/// <summary>Decides what a holder writes into the table. An idle group writes nothing.</summary>
+internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
+{
+    private TimeSpan? _outdatedSince;
+    private TimeSpan? _lacksQuorumSince;
+    private TimeSpan? _misplacedSince;
+    private TimeSpan? _challengedAt;
+
+    /// <summary>Whether this process must restart to take a voter's seat. A running node cannot change its id.</summary>
+    public bool MustRestart => view.HasWaited(_misplacedSince);
+
+    /// <summary>Tells an operator why the group has no quorum, if the seats explain that; otherwise null.</summary>
+    public string? DescribeLoss(Seat own)
+    {
+        var table = view.Table;
+        var missing = table.Needed.Where(seat => seat.Index != own.Index && (seat.IsFree || seat.ChallengedIn != 0)).ToList();
+        if (!view.HasWaited(_lacksQuorumSince) || missing.Count == 0)
+            return null;
+        var usable = missing.FindAll(seat => !seat.IsDamaged);
+        var found = $"The group has no quorum, and no process runs on the voters' seats {string.Join(", ", missing.Select(s => s.Name))}.";
+        if (usable.Count == 0)
+            return $"{found} Their journals are damaged. Stop all replicas, and restore the database.";
+        var wait = usable.Min(seat => view.RemainingWait(seat) ?? TimeSpan.Zero);
+        return $"{found} {(usable.Exists(seat => seat.Successor != 0) ? "A waiting replica" : "Start another replica. It")} can take one "
+            + (wait > TimeSpan.Zero ? $"in {Math.Ceiling(wait.TotalSeconds)} s." : "at once.");
+    }
+
+    /// <summary>The table with this holder's changes.</summary>
+    public SeatTable Next(SeatTable table, Seat own, NodeStatus node)
+    {
+        var answer = own with { ChallengedIn = 0, Address = node.Address, IsStopping = node.IsStopping };
+        if (answer != own)
+            table = table.With(answer with { AnsweredIn = table.Next });
+
+        // The leader goes first, so that the nodes do not race for each row.
+        var reported = table.With(node.Membership);
+        _outdatedSince = Since(_outdatedSince, !ReferenceEquals(reported, table));
+        if (node.Leads || !ReferenceEquals(table, view.Table) || view.Now - _outdatedSince >= 2 * settings.PollInterval)
+            table = reported;
+
+        _lacksQuorumSince = Since(_lacksQuorumSince, node is { LacksQuorum: true, IsStopping: false });
+        _misplacedSince = Since(_misplacedSince, _lacksQuorumSince is not null && !reported.Voters.Contains(own.Id)
+            && !reported.IsMajority(seat => !seat.IsFree) && reported.OfVoters.Any(seat => seat is { IsFree: true, IsDamaged: false }));
+        if (!view.HasWaited(_lacksQuorumSince) || view.Now - _challengedAt < 3 * settings.Patience)
+            return table;
+        _challengedAt = view.Now;
+        return table.Challenging(table.Needed.Where(seat => seat.Index != own.Index));
+    }
+
+    private TimeSpan? Since(TimeSpan? since, bool holds) => holds ? since ?? view.Now : null;
+}

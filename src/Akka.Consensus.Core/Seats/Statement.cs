@@ -1,0 +1,87 @@
+namespace Akka.Consensus.Core.Seats;
+
+/// <summary>
+/// A request to the application's database. A procedure is an iterator that yields statements. The shell executes each one and fills in
+/// its result before it resumes the procedure. Procedures may interleave, but the shell resumes only one at a time.
+/// </summary>
+internal abstract class Statement
+{
+    /// <summary>A time on the process's monotonic clock before the statement left.</summary>
+    public TimeSpan SentAt { get; set; }
+
+    /// <summary>A time after its result arrived.</summary>
+    public TimeSpan AnsweredAt { get; set; }
+
+    /// <summary>Null if it succeeded. A failed statement may have been executed, or may be executed at any later time.</summary>
+    public string? Failure { get; set; }
+}
+
+/// <summary>Asks for the highest number that a stream has ever had. Deleting rows does not lower it.</summary>
+internal sealed class ReadHighest(string stream) : Statement
+{
+    public string Stream => stream;
+
+    public long Number { get; set; }
+}
+
+internal sealed class ReadRow(string stream, long number) : Statement
+{
+    public string Stream => stream;
+
+    public long Number => number;
+
+    /// <summary>Null if there is no such row.</summary>
+    public byte[]? Row { get; set; }
+}
+
+/// <summary>Inserts consecutive rows atomically. The unique index refuses a number that is in use, but not that of a deleted row.</summary>
+internal sealed class InsertRows(RowBatch batch) : Statement
+{
+    public RowBatch Batch => batch;
+}
+
+internal sealed class DeleteRows(string stream, long upTo) : Statement
+{
+    public string Stream => stream;
+
+    public long UpTo => upTo;
+}
+
+/// <summary>The snapshot with the highest number is the latest.</summary>
+internal sealed class StoreSnapshot(string stream, long number, byte[] content) : Statement
+{
+    public string Stream => stream;
+
+    public long Number => number;
+
+    public byte[] Content => content;
+}
+
+internal sealed class DeleteOlderSnapshots(string stream, long number) : Statement
+{
+    public string Stream => stream;
+
+    /// <summary>The lowest number that stays.</summary>
+    public long Number => number;
+}
+
+/// <summary>Waits before a failed statement is repeated.</summary>
+internal sealed class Pause(TimeSpan length) : Statement
+{
+    public TimeSpan Length => length;
+}
+
+/// <summary>Consecutive rows of one stream.</summary>
+internal sealed record RowBatch(string Stream, long First, IReadOnlyList<byte[]> Rows)
+{
+    public long Last => First + Rows.Count - 1;
+}
+
+/// <summary>The result of a procedure, which an iterator cannot return.</summary>
+internal sealed class Outcome
+{
+    /// <summary>Null if the procedure succeeded.</summary>
+    public string? Failure { get; set; }
+
+    public bool HasFailed => Failure is not null;
+}
