@@ -118,7 +118,7 @@ internal static class CommandTree
         {
             // Scripts read the first word as a semantic version.
             var commit = ProductVersion.Commit is { } known ? $"+{known}" : "";
-            parseResult.InvocationConfiguration.Output.WriteLine($"{ProductVersion.Version}{commit} (format {Versions.Current})");
+            parseResult.InvocationConfiguration.Output.WriteLine($"{ProductVersion.Version}{commit} (format {Versions.Newest})");
             return ExitCodes.Success;
         }
     }

@@ -42,7 +42,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     public Pace Pace =>
         (leader.IsEstablished && reconfigurer.IsBusy) || (_isShuttingDown && StopAdvice == Advice.Wait) ? Pace.Busy : leader.Pace;
 
-    private VoteHandOver Vote => field ??= new VoteHandOver(leader, Roster);
+    private VoteHandOver Vote => field ??= new VoteHandOver(leader, Roster, settings.HasSeats);
 
     /// <summary>This node is shutting down. It should keep running while <see cref="StopAdvice"/> says so.</summary>
     public void BeginStop(TimeSpan now)

@@ -20,7 +20,9 @@ internal class Autopilot(Roster roster, GroupSettings settings)
 
     private readonly Dictionary<NodeId, TimeSpan> _downedAt = [];
 
-    public VoterPolicy Policy { private get; init; } = new(roster.Voters, roster.Voters + roster.ExtraVoters);
+    public VoterPolicy Policy { private get; init; } = settings.HasSeats
+        ? new SeatVoterPolicy(roster.Self, roster.Voters, roster.Voters + roster.ExtraVoters)
+        : new VoterPolicy(roster.Voters, roster.Voters + roster.ExtraVoters);
 
     /// <summary>Whether the nodes have names. Otherwise only <c>auto-replace-after</c> changes the members.</summary>
     public bool ManagesMembers => roster.Voters > 0;

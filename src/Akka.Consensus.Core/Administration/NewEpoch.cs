@@ -19,6 +19,9 @@ internal sealed record NewEpoch(int Epoch, long Group)
     /// <summary>See <see cref="BeginEpoch.Floor"/>.</summary>
     public long Floor { get; init; }
 
+    /// <summary>The format of the new group, whichever the old one had.</summary>
+    public int Level { get; init; } = Versions.Current;
+
     // Above the configurations and revisions of all earlier epochs, including those that the survivor has not heard of. A group
     // runs out of ids after a few thousand changes.
     private long First => Epoch * 1_000_000L;
@@ -58,7 +61,7 @@ internal sealed record NewEpoch(int Epoch, long Group)
             Epoch = Epoch,
             RestoredAt = Floor,
             Index = last,
-            Level = Versions.Current,
+            Level = Level,
             Revision = First,
             Configuration = First,
             Members = [new Member(genesis.Node, MemberRole.Voter, last, genesis.Incarnation)],

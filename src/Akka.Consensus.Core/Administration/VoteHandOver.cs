@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Administration;
 /// A learner waits too, because its promotion may already be proposed. The leader releases a node only when no change is pending, and no
 /// leader promotes a node that keeps announcing its stop. So a released node is in no quorum, however many nodes stop at the same time.
 /// </remarks>
-internal sealed class VoteHandOver(LeaderRole leader, Roster roster)
+internal sealed class VoteHandOver(LeaderRole leader, Roster roster, bool hasSeats = false)
 {
     private Advice _advice = Advice.Wait;
     private TimeSpan? _lastLeaderAt;
@@ -42,7 +42,7 @@ internal sealed class VoteHandOver(LeaderRole leader, Roster roster)
     {
         var present = leader.Membership;
         var hasNoChoice = !present.IsChanging && present.Members.Length == present.Voters.Length
-            && present.Voters.Length <= VoterPolicy.FewestTolerant && !roster.ExpectsNewcomer(present);
+            && present.Voters.Length <= (hasSeats ? 1 : VoterPolicy.FewestTolerant) && !roster.ExpectsNewcomer(present);
         var isLeaderless = now - (_lastLeaderAt ?? roster.StoppingSince) >= roster.Times.HandOverPatience;
         var isOverdue = now - roster.StoppingSince >= roster.Times.LongestHandOver;
         return _advice == Advice.Wait && (roster.Voters == 0 || hasNoChoice || isLeaderless || isOverdue) ? Advice.None : _advice;

@@ -262,9 +262,10 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     }
 
     /// <summary>A node's data directory is used by one process at a time, so a node that runs elsewhere has ended here.</summary>
+    /// <remarks>That does not hold for a seat. Its former holder may only lack the database, and still have its session.</remarks>
     private ClusterMember? SuccessorOf(ClusterMember member, IReadOnlyList<ClusterMember> others)
     {
-        if (member.Node is null || _registry is not { } registry)
+        if (settings.HasSeats || member.Node is null || _registry is not { } registry)
             return null;
         var running = others.Append(self).Where(m => m.Node == member.Node && m is { IsUnreachable: false, IsGoing: false });
         return running.FirstOrDefault(m => TokenOf(m) > TokenOf(member));

@@ -35,6 +35,9 @@ internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan Stab
     /// <summary>Whether unrelated clusters with the same name may use the group. See <see cref="Namesakes"/>.</summary>
     public bool MayShareName { get; init; }
 
+    /// <inheritdoc cref="MultiPaxos.GroupSettings.HasSeats"/>
+    public bool HasSeats { get; init; }
+
     /// <summary>See <see cref="ClusterLocks.RetainsMessages"/>.</summary>
     public bool RetainsMessages { get; init; } = true;
 

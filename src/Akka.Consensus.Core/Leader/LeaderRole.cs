@@ -41,6 +41,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     // The leader under which the learner got the first query that may still wait there; null if there is no such query.
     private Ballot? _heldUnder;
 
+    // The last ballot that has begun with RaiseTokens.
+    private Ballot _raisedIn = Ballot.Zero;
+
     /// <summary>The membership that is durable on this node.</summary>
     public Membership Membership { get; private set; } = Membership.Unknown;
 
@@ -52,6 +55,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     /// <summary>If set, a sole voter begins its first ballot with a <see cref="BeginEpoch"/> that has this floor.</summary>
     public long? ResetFloor { private get; set; }
+
+    /// <summary>If set, each ballot begins with <see cref="RaiseTokens"/>. It returns the Unix time.</summary>
+    public Func<TimeSpan>? WallClock { private get; init; }
 
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;
@@ -334,8 +340,20 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         ClearLeaderState();
     }
 
+    /// <summary>This runs in the step in which phase 2 begins, so no other proposal of the ballot can come first.</summary>
+    private void RaiseTokens(Effects effects)
+    {
+        if (WallClock is null || proposer.Phase is not Phase.Leading || _raisedIn == proposer.Ballot)
+            return;
+        _raisedIn = proposer.Ballot;
+        var isProposed = requests.Propose(new RaiseTokens(BeginEpoch.FloorAt(WallClock())));
+        Invariant.Require(proposer.IsSealed || (isProposed && requests.Count == 1), "A ballot raises the tokens before anything else.");
+        proposer.Flush(effects);
+    }
+
     private void AnswerConfirmed(TimeSpan now, Effects effects)
     {
+        RaiseTokens(effects);
         if (!proposer.IsEstablished)
         {
             if (proposer.Phase is Phase.Idle)

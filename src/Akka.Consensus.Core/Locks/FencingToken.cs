@@ -15,7 +15,7 @@ public readonly record struct FencingToken(long Value) : IComparable<FencingToke
     /// <summary>Raised only by an operator, after a disaster.</summary>
     public int Epoch => (int)(Value >> NumberBits);
 
-    /// <summary>Rises with each grant of an epoch. In epoch 0 it is the log index of the grant, or the next free number.</summary>
+    /// <summary>Rises with each grant of an epoch. It is at least the log index of the grant, and may jump.</summary>
     public long Number => Value & ((1L << NumberBits) - 1);
 
     /// <summary>Creates the token of a grant.</summary>

@@ -66,18 +66,21 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
 
     private TimeSpan SettleTime => (Search == Search.Complete ? TimeoutsToSettle : TimeoutsForSilentAddresses) * timeout;
 
+    /// <summary>Whether a result of <see cref="DescribeWait"/> says that the node waits for a group that exists.</summary>
+    public static bool IsForExistingGroup(string? wait) => wait is WaitsToBeAdded or SeatBootstrap.WaitsForGroup;
+
     /// <summary>A group exists, so this node makes no further pledge.</summary>
     public void MeetMember() => _hasMetMember = true;
 
     /// <summary>What this node tells the others while it is in no group.</summary>
-    public Hello Greet(NewJournal journal) => new(voters, IsMember: false, AwaitsGroup ? null : self, IsReply: false)
+    public virtual Hello Greet(NewJournal journal) => new(voters, IsMember: false, AwaitsGroup ? null : self, IsReply: false)
     {
         Journal = AwaitsGroup || !IsListed(self) ? null : journal.Incarnation,
         Pledge = journal.Pledge,
     };
 
     /// <summary>Tells this node's acceptor to commit its pledge, to give it up, or to make one.</summary>
-    public void Tick(TimeSpan now, NewJournal journal, IReadOnlyList<Greeting> heard, Effects effects)
+    public virtual void Tick(TimeSpan now, NewJournal journal, IReadOnlyList<Greeting> heard, Effects effects)
     {
         var acceptor = RoleAddress.Acceptor(self);
         _unopposedSince = FindObjection(heard) is null ? _unopposedSince ?? now : null;
@@ -104,8 +107,8 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
             effects.Send(acceptor, new StorePledge(next, Replaces: journal.Pledge?.Group));
     }
 
-    /// <summary>Tells an operator what this node waits for.</summary>
-    public string DescribeWait(NewJournal journal, IReadOnlyList<Greeting> heard)
+    /// <summary>Tells an operator what this node waits for; null if it waits for no other node.</summary>
+    public virtual string? DescribeWait(NewJournal journal, IReadOnlyList<Greeting> heard)
     {
         if (journal.Pledge is { } pledge && _void != pledge.Group)
         {

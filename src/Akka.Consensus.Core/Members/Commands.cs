@@ -52,3 +52,24 @@ internal sealed record BeginEpoch(int Epoch) : Command
             fingerprint.Add(Floor);
     }
 }
+
+/// <summary>
+/// The first entry of each ballot in a group with seats (format 5). It raises the numbers of later fencing tokens, and ends no session.
+/// </summary>
+/// <remarks>
+/// A restore of the database takes all journals back at once, and no node can notice that. The floor comes from the wall clock, so it is
+/// above the tokens that were granted after the dump.
+/// </remarks>
+/// <param name="Floor">See <see cref="BeginEpoch.FloorAt"/>.</param>
+internal sealed record RaiseTokens(long Floor) : Command
+{
+    /// <inheritdoc/>
+    public override int Size => WireSize.Of(1);
+
+    /// <inheritdoc/>
+    public override void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(23);
+        fingerprint.Add(Floor);
+    }
+}

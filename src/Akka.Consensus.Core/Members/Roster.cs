@@ -30,6 +30,9 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
     /// <summary>The receiver of a message for every node that the shell can find.</summary>
     public static NodeId Everyone { get; } = new("*");
 
+    /// <summary>This node.</summary>
+    public NodeId Self => self;
+
     /// <summary>Decides on a new group.</summary>
     public Bootstrap Bootstrap => bootstrap;
 

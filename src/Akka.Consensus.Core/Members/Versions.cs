@@ -20,14 +20,20 @@ internal static class Versions
     /// <summary>Makes the results of state machines final, and lets a new group begin with all its voters.</summary>
     public const int Fourth = 4;
 
-    /// <summary>The version of this build.</summary>
+    /// <summary>Adds <see cref="RaiseTokens"/>. Groups with seats begin at it, and no other group is raised to it.</summary>
+    public const int Fifth = 5;
+
+    /// <summary>The version of this build for groups on disks.</summary>
     public const int Current = Fourth;
+
+    /// <summary>The newest version that this build can read.</summary>
+    public const int Newest = Fifth;
 
     /// <summary>Returns the level, if this build can read what a group writes at it.</summary>
     /// <exception cref="InvariantException">It cannot.</exception>
-    public static int RequireReadable(int level) => level <= Current ? level : throw new InvariantException(TooOld(level));
+    public static int RequireReadable(int level) => level <= Newest ? level : throw new InvariantException(TooOld(level));
 
     /// <summary>Tells an operator that this build is older than the group's level.</summary>
     public static string TooOld(int level) =>
-        $"The group uses format {level}, but this node supports only format {Current}. Upgrade this node.";
+        $"The group uses format {level}, but this node supports only format {Newest}. Upgrade this node.";
 }

@@ -55,7 +55,7 @@ internal class VoterPolicy(int fewest, int most)
     }
 
     /// <summary>The voters after those that are stopping or lost have given way; null if no change would help.</summary>
-    public ImmutableArray<NodeId>? Replace(List<Candidate> voters, List<Candidate> spares)
+    public virtual ImmutableArray<NodeId>? Replace(List<Candidate> voters, List<Candidate> spares)
     {
         var departing = voters.Count(voter => voter.Availability >= Availability.Stopping);
         if (departing == 0)
@@ -66,8 +66,7 @@ internal class VoterPolicy(int fewest, int most)
         Fill(available, spares, Math.Min(usual, available.Count + departing));
         if (SizesFrom(usual).FirstOrDefault(size => KeepsQuorum(size, available)) is not (> 0 and var count))
             return null;
-        while (available.Count > count)
-            available.Remove(Worst(available));
+        Drop(available, count);
 
         // A StatefulSet that shrinks takes away the last names, so the first ones are the likeliest to return.
         var others = voters.Where(voter => !voter.IsAvailable)
@@ -82,13 +81,13 @@ internal class VoterPolicy(int fewest, int most)
         var next = voters.ToList();
         var size = SizeFor(voters.Count + proven.Count);
         if (voters.Count < fewest && spares.Count > 0)
-            Fill(next, spares, fewest);
+            Fill(next, spares, StepTowards(fewest, voters.Count, spares.Count));
         else if (voters.Count > size)
-            next.Remove(Worst(voters));
+            Drop(next, StepTowards(size, voters.Count, spares.Count));
         else if (!voters.TrueForAll(voter => voter.IsAvailable))
             return null;
         else if (voters.Count < size)
-            Fill(next, proven, size);
+            Fill(next, proven, StepTowards(size, voters.Count, proven.Count));
         else if (FindSwap(voters, proven) is var (voter, spare))
             next[next.IndexOf(voter)] = spare;
         return IfChanged(voters, next);
@@ -110,15 +109,24 @@ internal class VoterPolicy(int fewest, int most)
     protected virtual IEnumerable<int> SizesFrom(int usual) =>
         Enumerable.Range(0, usual).Where(size => size >= FewestTolerant && int.IsOddInteger(size)).Append(usual).Reverse();
 
+    /// <summary>The number of voters after the next step towards a wanted number.</summary>
+    protected virtual int StepTowards(int wanted, int voters, int spares) => Math.Clamp(wanted, voters - 1, voters + spares);
+
     protected virtual int InZoneOf(Candidate node, IEnumerable<Candidate> voters) => voters.Count(voter => voter.Zone == node.Zone);
 
-    private static ImmutableArray<NodeId>? IfChanged(List<Candidate> voters, List<Candidate> next) =>
+    protected static ImmutableArray<NodeId>? IfChanged(List<Candidate> voters, List<Candidate> next) =>
         next.Count == voters.Count && next.TrueForAll(voters.Contains) ? null : [.. next.Select(voter => voter.Id)];
 
     private void Fill(List<Candidate> voters, List<Candidate> spares, int count)
     {
         while (voters.Count < count && BestFirst(spares.Except(voters), voters).FirstOrDefault() is { } best)
             voters.Add(best);
+    }
+
+    private void Drop(List<Candidate> voters, int count)
+    {
+        while (voters.Count > count)
+            voters.Remove(Worst(voters));
     }
 
     private Candidate Worst(List<Candidate> voters) =>

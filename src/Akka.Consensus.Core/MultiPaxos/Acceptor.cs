@@ -20,7 +20,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     private readonly Staging _staging = new();
     private readonly EntryTransfer _transfer = new();
     private readonly ChosenFeed _feed = new(self, settings);
-    private readonly LogFollower _follower = new(self, state, settings.Release);
+    private readonly LogFollower _follower = new(self, state, settings);
     private readonly PledgeKeeper _pledge = new(state);
     private readonly Turn _turn = new(settings);
     private LogIndex _snapshotted;

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Members;
+
 namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>The limits and timeouts of one group. Every node of a group uses the same values.</summary>
@@ -66,6 +68,12 @@ internal sealed record GroupSettings : QueryLimits
 
     /// <summary>Whether this node has a name, and may bootstrap a group if it loses its data. It is only reported.</summary>
     public bool MayBootstrap { get; init; }
+
+    /// <summary>Whether the nodes have seats: their ids and journals are in a database, and pass from one process to the next.</summary>
+    public bool HasSeats { get; init; }
+
+    /// <summary>The newest format that this node writes and announces.</summary>
+    public int Format => HasSeats ? Versions.Fifth : Versions.Current;
 
     /// <summary>How long a voter may be silent before a learner takes its place; null for ever.</summary>
     public TimeSpan? AutoReplaceAfter { get; init; }

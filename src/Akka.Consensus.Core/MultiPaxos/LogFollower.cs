@@ -7,7 +7,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// Fetches chosen entries for an acceptor to which no leader sends them: its node does not vote, or has missed the end of its
 /// configuration. Not thread-safe.
 /// </summary>
-internal sealed class LogFollower(NodeId self, AcceptorState state, string release)
+internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSettings settings)
 {
     private readonly HashSet<NodeId> _contradicting = [];
     private long _newest;
@@ -57,7 +57,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, string relea
         var isMember = Membership.IsKnown || state.Committed > LogIndex.Zero;
         var report = new MemberReport(state.Mark.Incarnation, LogIndex.Min(state.Committed, Applied), isMember);
         if (from.Role == Role.Proposer)
-            effects.SendWhenDurable(from, report with { Version = Versions.Current, Release = release, IsFull = isFull });
+            effects.SendWhenDurable(from, report with { Version = settings.Format, Release = settings.Release, IsFull = isFull });
     }
 
     /// <summary>Stores entries that continue this log, and asks for more.</summary>

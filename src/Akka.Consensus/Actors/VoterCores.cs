@@ -29,6 +29,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     /// <inheritdoc cref="Journal.IJournalStore.HasFormerJournal"/>
     public bool HasFormerJournal { get; init; }
 
+    /// <summary>With seats, whether this node is the one that bootstraps the group. See <see cref="SeatBootstrap"/>.</summary>
+    public bool IsFounder { get; init; }
+
     /// <summary>See <see cref="Journal.StandByMark"/>.</summary>
     public bool HasStoodBy { get; init; }
 
@@ -54,14 +57,19 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
         var role = new LeaderRole(self, quorum, _limits, new BallotLeaderElection(self, quorum, _limits.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),
             [new SessionMonitor(), new DelayMonitor(), installer, machines],
-            new HandOver(_limits), new ReadIndexQueue(_limits));
+            new HandOver(_limits), new ReadIndexQueue(_limits))
+        {
+            WallClock = _limits.HasSeats ? () => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch : null,
+        };
         (role.ResetFloor, ResetFloor) = (ResetFloor, null);
         var voters = settings.Name.Length > 0 ? settings.Voters : 0;
-        var bootstrap = new Bootstrap(self, voters, _limits.ElectionTimeout)
-        {
-            IsAllowed = !settings.Join && !HasFormerJournal,
-            Names = settings.BootstrapNodes,
-        };
+        var bootstrap = _limits.HasSeats
+            ? new SeatBootstrap(self, voters, _limits.ElectionTimeout, IsFounder)
+            : new Bootstrap(self, voters, _limits.ElectionTimeout)
+            {
+                IsAllowed = !settings.Join && !HasFormerJournal,
+                Names = settings.BootstrapNodes,
+            };
         if (HasStoodBy)
             bootstrap.MeetMember();
         var roster = new Roster(self, bootstrap, _limits.ElectionTimeout)

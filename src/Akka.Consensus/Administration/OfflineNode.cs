@@ -88,8 +88,11 @@ internal sealed class OfflineNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await _system.Terminate().ConfigureAwait(false);
 
-    private static NewEpoch Begin(int epoch) =>
-        new(epoch, Random.Shared.NextInt64()) { Floor = BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch) };
+    private NewEpoch Begin(int epoch) => new(epoch, Random.Shared.NextInt64())
+    {
+        Floor = BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch),
+        Level = _settings.Limits.Format,
+    };
 
     private Task AppendAsync(Role role, IEnumerable<IEvent> events) => UseAsync(role, _ => { }, events);
 

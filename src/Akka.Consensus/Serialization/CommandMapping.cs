@@ -81,6 +81,7 @@ internal static class CommandMapping
             Reconfigure = new Proto.Reconfigure { Next = MembershipMapping.ToProto(change.Next), IsStopSign = change.IsStopSign },
         },
         BeginEpoch begin => new Proto.Command { BeginEpoch = begin.Epoch, EpochFloor = begin.Floor },
+        RaiseTokens raise => new Proto.Command { RaiseTokens = raise.Floor },
         EndDelay end => new Proto.Command { EndDelay = end.Token.Value, EndDelayAt = end.At.Value },
         Format1Entry old => new Proto.Command { OfFirstRelease = Wrap(ToProto(old.Command)) },
         _ => throw new SerializationException($"{command.GetType()} is not a known command."),
@@ -111,6 +112,7 @@ internal static class CommandMapping
         Proto.Command.BodyOneofCase.Reconfigure =>
             new Reconfigure(MembershipMapping.FromProto(command.Reconfigure.Next), command.Reconfigure.IsStopSign),
         Proto.Command.BodyOneofCase.BeginEpoch => new BeginEpoch(command.BeginEpoch) { Floor = command.EpochFloor },
+        Proto.Command.BodyOneofCase.RaiseTokens => new RaiseTokens(command.RaiseTokens),
         Proto.Command.BodyOneofCase.OfFirstRelease => new Format1Entry(FromProto(Unwrap(command.OfFirstRelease))),
         _ => throw Unknown("command"),
     };

@@ -123,9 +123,12 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
             };
         consensus.View.LacksQuorum = view.Leader is null && view.Reachable < view.Majority;
         _otherGroups.Observe(now, hasQuorum: !consensus.View.LacksQuorum);
+
+        // When all replicas with seats stop, the last voter may exit before this node does.
+        var expectsLoss = consensus.Settings.Limits.HasSeats && consensus.View.IsStopping;
         if (_isShuttingDown)
             quorum.WatchShutdown(now, view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
-        else
+        else if (!expectsLoss)
             quorum.Watch(now, view);
     }
 }

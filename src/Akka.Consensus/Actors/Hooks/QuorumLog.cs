@@ -51,6 +51,8 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
 
     private TimeSpan Timeout => settings.Limits.ElectionTimeout;
 
+    private bool HasSeats => settings.Limits.HasSeats;
+
     private TimeSpan StartTime => 20 * Timeout;
 
     /// <summary>Call this with each tick while a node with a name is in no group, with the reason if one is known.</summary>
@@ -58,10 +60,11 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     {
         if (_wait.IsDue(now, reason, ShortWait))
             log.Info("This node is in no group yet. {0}", reason);
-        if (_notAdded.IsDue(now, reason == Bootstrap.WaitsToBeAdded || _notAdded.IsReported, LongWait))
+        if (_notAdded.IsDue(now, Bootstrap.IsForExistingGroup(reason) || _notAdded.IsReported, LongWait))
         {
-            log.Warning("This node has waited {0:0} s to be added to the group. If a majority of the voters is permanently lost, see "
-                + "`akka-consensus recover --help`.", LongWait.TotalSeconds);
+            log.Warning("This node has waited {0:0} s to be added to the group. {1}", LongWait.TotalSeconds, HasSeats
+                ? "Check that the replicas can reach each other and the database."
+                : "If a majority of the voters is permanently lost, see `akka-consensus recover --help`.");
         }
     }
 
@@ -75,7 +78,9 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
         WatchVoters(now, view, patience);
         WatchQuorum(now, view, patience);
         WatchChange(now, view);
-        if (settings.Name.Length > 0)
+
+        // With seats, the voters follow the number of replicas.
+        if (settings.Name.Length > 0 && !HasSeats)
             WatchCount(now, view);
     }
 
@@ -95,14 +100,19 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
         WatchSilence(now, view);
         staying += view.Unreachable.Except(view.Stopped).Count(id => !_voters[id].Silence.IsReported);
         var isNeeded = view.Voters.Contains(settings.NodeId) && view.Reachable >= view.Majority && staying < view.Majority;
-        if (!isNeeded || view is { Voters.Length: 1, HasLearners: false })
+
+        // With seats, the last voter of a scale-down has the others as its learners.
+        var isLast = view.Voters.Length == 1 && (HasSeats || !view.HasLearners);
+        if (!isNeeded || isLast)
             return;
         _isStopJudged = true;
         var step = settings.Name.Length > 0 ? "lower akka.consensus.voters (--voters)" : "run `akka-consensus members remove`";
         _ = ReportLossAsync(view, isError: false,
             $"The group loses its quorum when this node stops: {staying} of {view.Voters.Length} voters will remain, and {view.Majority} "
             + "are needed. All locks will be lost unless enough voters return within session-ttl.",
-            $"To scale down, first {step} while all nodes are running.");
+            HasSeats
+                ? $"The voters could not shrink in time, so the next start needs at least {view.Majority} replicas."
+                : $"To scale down, first {step} while all nodes are running.");
     }
 
     /// <summary>The rolling restart that removes this library must lose the quorum.</summary>
@@ -169,7 +179,9 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
             _ = ReportLossAsync(view, isError: true,
                 $"{(_hasHadQuorum ? "The quorum is lost" : "There is no quorum")}: this node reaches {view.Reachable} of "
                 + $"{view.Voters.Length} voters, and needs {view.Majority}. It cannot grant locks or renew sessions.",
-                $"Start {string.Join(", ", view.Unreachable)}, or check the network.");
+                HasSeats
+                    ? $"Run at least {view.Majority} replicas, and check the network and the database."
+                    : $"Start {string.Join(", ", view.Unreachable)}, or check the network.");
         }
 
         var electionTime = _lastQuorumAt is null ? StartTime : 5 * Timeout;

@@ -41,6 +41,7 @@ internal static class DowningSetup
         return new DowningSettings(settings.Client.SessionTimeToLive, config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"))
         {
             MayShareName = mayShareName,
+            HasSeats = settings.Limits.HasSeats,
             RetainsMessages = Workaround.SystemMessages.IsOn(system),
         };
     }
