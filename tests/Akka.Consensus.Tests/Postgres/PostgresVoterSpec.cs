@@ -139,9 +139,9 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         Assert.Contains("synchronous_commit is 'off'", Refusal(), StringComparison.Ordinal);
         server.Execute(_database, $"ALTER DATABASE {_database} RESET synchronous_commit");
 
-        Assert.Throws<JournalException>(() => PostgresChecks.Verify("db", "on", "off"));
-        Assert.Throws<JournalException>(() => PostgresChecks.Verify("db", "local", "on"));
-        PostgresChecks.Verify("db", "remote_apply", "on");
+        Assert.NotNull(PostgresChecks.FindLoss("on", "off"));
+        Assert.NotNull(PostgresChecks.FindLoss("local", "on"));
+        Assert.Null(PostgresChecks.FindLoss("remote_apply", "on"));
 
         using var store = PostgresStore.Open(Settings());
         server.Execute(_database, $"ALTER DATABASE {_database} SET synchronous_commit = off");

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Consensus.Journal.Postgres;
 using Microsoft.Data.Sqlite;
@@ -10,7 +11,6 @@ internal static class PluginChecks
 {
     private const int SqliteCorrupt = 11;
     private const int SqliteNotADatabase = 26;
-    private const long SynchronousFull = 2;
 
     /// <summary>Checks a plugin and its database.</summary>
     /// <param name="config">The ActorSystem's configuration.</param>
@@ -32,12 +32,13 @@ internal static class PluginChecks
         var (provider, connection) = (config.GetString($"{id}.provider-name", ""), config.GetString($"{id}.connection-string", ""));
         if (string.IsNullOrEmpty(connection))
             return;
-        if (provider is "SQLite.MS")
-            RequireSqlite(id, connection);
-        else if (provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase))
+        if (provider.StartsWith("PostgreSQL", StringComparison.OrdinalIgnoreCase) || provider is "Npgsql")
+            PostgresDatabase.Parse(connection, $"{id}.connection-string");
+        else if (!provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase))
+            return;
+        else if (provider is not "SQLite.MS")
             throw new ConsensusConfigurationException($"{id}.provider-name is '{provider}'. A voter on SQLite needs SQLite.MS.");
-        else if (provider.StartsWith("PostgreSQL", StringComparison.OrdinalIgnoreCase) || provider is "Npgsql")
-            RequirePostgres(id, connection);
+        RequireDurable(config.GetConfig(id), id);
     }
 
     /// <summary>
@@ -46,37 +47,15 @@ internal static class PluginChecks
     public static bool IsDamage(Exception failure) =>
         failure is SqliteException { SqliteErrorCode: SqliteCorrupt or SqliteNotADatabase } or DbException { SqlState: "XX001" or "XX002" };
 
-    // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
-    private static void RequireSqlite(string id, string connectionString)
+    private static void RequireDurable(Config plugin, string id)
     {
         try
         {
-            using var connection = new SqliteConnection(new SqliteConnectionStringBuilder(connectionString) { Pooling = false }.ToString());
-            connection.Open();
-            var (mode, synchronous) = (connection.Query("PRAGMA journal_mode=WAL"), connection.Query("PRAGMA synchronous"));
-            if (mode is not "wal" || synchronous is not (long and >= SynchronousFull))
-            {
-                throw new JournalException($"The database of '{id}' must be a file that syncs every commit, but its journal_mode is "
-                    + $"'{mode}' and synchronous is {synchronous}. Name a file on a local disk in its connection-string.");
-            }
+            PluginDatabase.Of(plugin, ActorSystemSetup.Empty).RequireDurable();
         }
-        catch (Exception failure) when (failure is SqliteException or ArgumentException)
+        catch (IOException failure)
         {
-            throw new JournalException($"The database of '{id}' cannot be used ({failure.Message.TrimEnd('.')}).", failure);
-        }
-    }
-
-    private static void RequirePostgres(string id, string connectionString)
-    {
-        var database = PostgresDatabase.Parse(connectionString, $"{id}.connection-string");
-        try
-        {
-            using var connection = database.Open("akka-consensus check");
-            PostgresChecks.RequireDurable(connection, database.Name);
-        }
-        catch (Exception failure) when (PostgresFailures.IsServerFailure(failure))
-        {
-            throw PostgresFailures.Explain(database.Name, failure);
+            throw new JournalException($"{failure.Message} Check the database, and {id}.connection-string.", failure);
         }
     }
 }

@@ -1,0 +1,118 @@
+using System.Data.Common;
+using System.Reflection;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>Connects to a plugin's database as Akka.Persistence.Sql does: through linq2db. Immutable.</summary>
+/// <remarks>Both are loaded by name, so that only the applications that use them need them.</remarks>
+internal sealed class PluginConnector
+{
+    private const BindingFlags Direct = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
+        | BindingFlags.DoNotWrapExceptions;
+
+    private readonly object? _dataOptions;
+
+    /// <param name="plugin">The plugin's own section.</param>
+    /// <param name="setup">May contain <c>DataOptions</c>, which replace the section's connection string.</param>
+    /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing.</exception>
+    public PluginConnector(Config plugin, ActorSystemSetup setup)
+    {
+        var isJournal = !plugin.GetString("class", "").Contains("SqlSnapshotStore", StringComparison.Ordinal);
+        var defaults = PluginType("SqlPersistence").GetField(isJournal ? "DefaultJournalConfiguration" : "DefaultSnapshotConfiguration");
+        Owner = isJournal ? "the journal plugin" : "the snapshot plugin";
+        Settings = plugin.WithFallback((Config)defaults!.GetValue(null)!);
+        _dataOptions = FindDataOptions(setup, Settings.GetString("plugin-id"));
+        Provider = (_dataOptions is null ? Settings.GetString("provider-name") : ProviderOf(_dataOptions)) ?? "";
+        ConnectionString = _dataOptions is null ? Settings.GetString("connection-string") ?? "" : null;
+    }
+
+    /// <summary>The plugin, for messages.</summary>
+    public string Owner { get; }
+
+    /// <summary>The plugin's section with its defaults.</summary>
+    public Config Settings { get; }
+
+    /// <summary>The name of linq2db's provider.</summary>
+    public string Provider { get; }
+
+    /// <summary>Null if the application has given <c>DataOptions</c>.</summary>
+    public string? ConnectionString { get; }
+
+    /// <summary>Lends an open connection.</summary>
+    /// <param name="connectionString">Null for the <c>DataOptions</c>.</param>
+    /// <param name="use">Runs statements.</param>
+    /// <exception cref="IOException">The database cannot be reached, or a statement has failed.</exception>
+    /// <exception cref="ConsensusConfigurationException">The driver is missing, or cannot parse the connection string.</exception>
+    public T Use<T>(string? connectionString, Func<DbConnection, T> use)
+    {
+        try
+        {
+            var type = Load("LinqToDB.Data.DataConnection, linq2db");
+            object[] arguments = connectionString is null ? [_dataOptions!] : [LinqName(Provider), connectionString];
+            using var owner = (IDisposable)Activator.CreateInstance(type, Direct, binder: null, arguments, culture: null)!;
+
+            // linq2db 5 has only the property.
+            var open = type.GetMethod("OpenDbConnection", Type.EmptyTypes) ?? type.GetProperty("Connection")!.GetMethod!;
+            return use((DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!);
+        }
+        catch (Exception failure)
+        {
+            // linq2db itself loads the driver by reflection.
+            throw Explain(failure is TargetInvocationException { InnerException: { } cause } ? cause : failure);
+        }
+    }
+
+    private Exception Explain(Exception failure)
+    {
+        var said = failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
+        return failure switch
+        {
+            ConsensusConfigurationException => failure,
+
+            // The driver's message is left out, because it may quote a password.
+            ArgumentException or FormatException =>
+                new ConsensusConfigurationException($"The connection string of {Owner} cannot be parsed by the driver of '{Provider}'."),
+            InvalidOperationException or FileNotFoundException when said.Contains("assembly", StringComparison.OrdinalIgnoreCase) =>
+                new ConsensusConfigurationException($"The driver of '{Provider}' is missing ({said}). Reference its package."),
+            _ => new IOException($"The database of {Owner} cannot be used ({said}).", failure),
+        };
+    }
+
+    // The plugin accepts these names of linq2db 5, which linq2db 6 has dropped.
+    private static string LinqName(string provider) => provider switch
+    {
+        "MySql.Official" => "MySql.Data.MySqlClient",
+        "MySql.5.7" or "MySql.8.0" => "MySql",
+        _ => provider,
+    };
+
+    private static object? FindDataOptions(ActorSystemSetup setup, string pluginId)
+    {
+        object?[] arguments = [pluginId, null];
+        if (Find("MultiDataOptionsSetup") is { } several)
+            several.GetType().GetMethod("TryGetDataOptionsFor")!.Invoke(several, arguments);
+        return arguments[1] ?? Property(Find("DataOptionsSetup"), "DataOptions");
+
+        object? Find(string name)
+        {
+            var get = typeof(ActorSystemSetup).GetMethod(nameof(ActorSystemSetup.Get))!.MakeGenericMethod(PluginType($"Config.{name}"));
+            var option = get.Invoke(setup, []);
+            return Property(option, "HasValue") is true ? Property(option, "Value") : null;
+        }
+    }
+
+    private static string? ProviderOf(object dataOptions)
+    {
+        var connection = Property(dataOptions, "ConnectionOptions");
+        return (Property(Property(connection, "DataProvider"), "Name") ?? Property(connection, "ProviderName")) as string;
+    }
+
+    private static object? Property(object? of, string name) => of?.GetType().GetProperty(name, Direct)!.GetValue(of);
+
+    private static Type PluginType(string name) => Load($"Akka.Persistence.Sql.{name}, Akka.Persistence.Sql");
+
+    private static Type Load(string name) => Type.GetType(name) ?? throw new ConsensusConfigurationException(
+        $"The type '{name}' is missing. Reference the package Akka.Persistence.Sql, 1.5.73 or later, in your application.");
+}

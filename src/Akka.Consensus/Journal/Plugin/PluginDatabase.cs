@@ -1,0 +1,121 @@
+using System.Data.Common;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Consensus.Journal.Postgres;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>The few statements that Akka.Persistence.Sql cannot express, on the database of one of its plugins. Thread-safe.</summary>
+/// <remarks>
+/// Each method blocks, and throws an <see cref="IOException"/> if the database cannot be reached. It throws a
+/// <see cref="ConsensusConfigurationException"/> if the provider is unknown, or the connection string is invalid.
+/// </remarks>
+internal sealed class PluginDatabase
+{
+    /// <summary>Begins each persistence id of a voter.</summary>
+    public const string Prefix = "akka-consensus/";
+
+    private readonly PluginConnector _connector;
+    private readonly PluginDialect? _dialect;
+
+    private PluginDatabase(PluginConnector connector) => (_connector, _dialect) = (connector, PluginDialect.Find(connector.Provider));
+
+    private PluginDialect Dialect => _dialect ?? throw new ConsensusConfigurationException(
+        $"The provider-name of {_connector.Owner} is '{_connector.Provider}'. A voter needs PostgreSQL, SqlServer, MySql, MySqlConnector "
+        + "or SQLite.MS, because it cannot tell whether other databases sync each commit.");
+
+    /// <summary>Reads a plugin's settings, without connecting.</summary>
+    /// <param name="plugin">The journal's or the snapshot store's own section, with or without the plugin's defaults.</param>
+    /// <param name="setup">May contain the plugin's <c>DataOptions</c>.</param>
+    /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing.</exception>
+    public static PluginDatabase Of(Config plugin, ActorSystemSetup setup) => new(new PluginConnector(plugin, setup));
+
+    /// <summary>Refuses a database that could lose a commit. Switches SQLite to WAL mode.</summary>
+    /// <exception cref="JournalException">The database does not sync each commit, or is a standby.</exception>
+    public void RequireDurable()
+    {
+        if (Use(Dialect.FindLoss) is { } problem)
+            throw new JournalException($"The database of {_connector.Owner} {problem}");
+    }
+
+    /// <summary>Refuses a journal table that would accept a second row with the same number, or half of a write.</summary>
+    /// <exception cref="JournalException">The table is missing, lacks the unique index, or has no transactions.</exception>
+    public void RequireUniqueIndex()
+    {
+        var table = JournalNames.Of(_connector.Settings);
+        if (Use(connection => FindFault(connection, table)) is { } problem)
+            throw new JournalException($"The table {Dialect.NameOf(table)} of {_connector.Owner} {problem}");
+    }
+
+    /// <summary>Whether the journal has a row whose persistence id begins with this text, which begins with <see cref="Prefix"/>.</summary>
+    public bool HasRows(string persistenceIdPrefix) => FindIds(persistenceIdPrefix).Count > 0;
+
+    /// <summary>The journal's persistence ids that begin with this text, which begins with <see cref="Prefix"/>.</summary>
+    public List<string> FindIds(string persistenceIdPrefix)
+    {
+        var table = JournalNames.Of(_connector.Settings);
+        var id = Dialect.Quote(table.PersistenceId);
+
+        // LIKE cannot use the index under most of PostgreSQL's collations. This range can, and contains our ids under each of them.
+        var sql = $"SELECT DISTINCT {id}, '' FROM {Dialect.NameOf(table)} WHERE {id} > 'akka-cons' AND {id} < 'akka-cont'";
+        var rows = Use(connection => connection.Query(Dialect.FindTable(table)) is null ? [] : connection.Rows<string, string>(sql));
+        return [.. rows.Select(row => row.First).Where(found => found.StartsWith(persistenceIdPrefix, StringComparison.Ordinal))];
+    }
+
+    /// <summary>The connection string for the voter's own plugins, which has a pool of its own; null with <c>DataOptions</c>.</summary>
+    public string? VoterConnectionString()
+    {
+        if (_connector.ConnectionString is not { } given)
+            return null;
+
+        // Of two values for a key, each driver takes the last.
+        var plain = $"{given};{Dialect.VoterPool}";
+        return _connector.Use(plain, _ => Dialect.GuardedConnection(plain)) is { } guarded && Accepts(guarded) ? guarded : plain;
+    }
+
+    /// <summary>Advice about a setting that can prolong an outage; null if there is none.</summary>
+    public string? FindRisk() => Use(Dialect.FindRisk) is { } risk ? $"The database of {_connector.Owner} {risk}" : null;
+
+    private string? FindFault(DbConnection connection, JournalNames table)
+    {
+        if (connection.Query(Dialect.FindTable(table)) is null)
+            return "does not exist. Create it, or turn on the plugin's auto-initialize.";
+        string[] key = [table.PersistenceId, table.SequenceNumber];
+        var isUnique = connection.Rows<string, string>(Dialect.ListUniqueColumns(table)).GroupBy(row => row.First, row => row.Second)
+            .Any(index => index.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(key));
+        return Dialect.FindTableFault(connection, table) ?? (isUnique ? null
+            : "has no unique index on persistence id and sequence number, so two processes could take the same seat. Create it: "
+            + $"CREATE UNIQUE INDEX {Dialect.Quote($"{table.Table}_unique")} ON {Dialect.NameOf(table)} "
+            + $"({string.Join(", ", key.Select(Dialect.Quote))})");
+    }
+
+    private bool Accepts(string connectionString)
+    {
+        try
+        {
+            return _connector.Use(connectionString, _ => true);
+        }
+        catch (IOException failure) when (failure.InnerException is DbException { SqlState: not null, IsTransient: false })
+        {
+            return false;
+        }
+    }
+
+    private T Use<T>(Func<DbConnection, T> use) =>
+        _connector.Use(_connector.ConnectionString is { } given ? given + Dialect.CheckSuffix : null, use);
+}
+
+/// <summary>The names of the plugin's journal table, unquoted.</summary>
+internal sealed record JournalNames(string? Schema, string Table, string PersistenceId, string SequenceNumber)
+{
+    /// <param name="plugin">The journal's section with its defaults.</param>
+    public static JournalNames Of(Config plugin)
+    {
+        var name = plugin.GetString("table-compatibility-mode") ?? plugin.GetString("table-mapping");
+        var mapping = plugin.GetConfig(name)?.WithFallback(plugin.GetConfig("default"))
+            ?? throw new ConsensusConfigurationException($"The journal plugin's table-mapping is '{name}', but it has no such section.");
+        return new JournalNames(mapping.GetString("schema-name") is { Length: > 0 } schema ? schema : null,
+            mapping.GetString("journal.table-name"), mapping.GetString("journal.columns.persistence-id"),
+            mapping.GetString("journal.columns.sequence-number"));
+    }
+}
