@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
@@ -64,7 +65,11 @@ public static class ConsensusHostingExtensions
         builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
         builder.AddHocon(HostStopsAkka, HoconAddMode.Append);
         TlsTransport.SelectIfNeeded(builder);
-        if (NodeRoles.Of(builder.Configuration.GetOrElse(Config.Empty)) is { IsEmpty: false } roles)
+
+        // The plugins' DataOptions are the only setups that a seat needs. Others may refer to the application's services.
+        var plugins = ActorSystemSetup.Create([.. builder.Setups.Where(setup => setup.GetType().Name.EndsWith("DataOptionsSetup",
+            StringComparison.Ordinal))]);
+        if (NodeRoles.Of(builder.Configuration.GetOrElse(Config.Empty), plugins) is { IsEmpty: false } roles)
             builder.AddHocon(roles, HoconAddMode.Prepend);
         if (options.StateMachines.Count > 0)
             builder.AddSetup(new StateMachineSetup(options.StateMachines.AsReadOnly()));
@@ -103,6 +108,8 @@ public static class ConsensusHostingExtensions
         // The ActorSystem may stop much later, after the application's requests and services.
         DependencyResolver.For(system).Resolver.GetService<IHostApplicationLifetime>()?.ApplicationStopping
             .Register(() => Consensus.Get(system).View.IsStopping = true);
+        if (settings.Seats is not null)
+            HostStop.WhenNodeFails(system);
         if (!system.Settings.HasCluster)
             throw new ConsensusConfigurationException(
                 $"'{settings.NodeId}' is configured as a voter, but this ActorSystem is not a member of a cluster. Call WithClustering.");

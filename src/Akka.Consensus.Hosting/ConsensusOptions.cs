@@ -7,6 +7,21 @@ public sealed class ConsensusOptions
     public string? Group { get; set; }
 
     /// <summary>
+    /// Preview. Keeps this node's id and journal in the tables of the application's Akka.Persistence.Sql plugins. The node then needs no
+    /// <see cref="Name"/>, <see cref="Peers"/> or volume. Call <c>WithSqlPersistence</c> before <c>WithConsensus</c>.
+    /// </summary>
+    public bool? InDatabase { get; set; }
+
+    /// <summary>
+    /// With <see cref="InDatabase"/>: how long this process may be unable to reach the database before another takes its place. After a
+    /// crash of half the voters, the group is unavailable for this long. 90 seconds by default, and at least 5.
+    /// </summary>
+    public TimeSpan? TakeoverWait { get; set; }
+
+    /// <summary>With <see cref="InDatabase"/>: a backup file, whose state the group begins with if the database has no group yet.</summary>
+    public string? RestoreFrom { get; set; }
+
+    /// <summary>
     /// This node's name, such as its pod's, in a group that manages its own members. Set it instead of <see cref="NodeId"/> and
     /// <see cref="Members"/>. A node that returns under its name with an empty data directory replaces its previous instance.
     /// </summary>
@@ -116,6 +131,9 @@ public sealed class ConsensusOptions
 
     internal Hocon ToHocon() => new Hocon("akka.consensus")
         .Add("group", Group)
+        .Add("in-database", InDatabase)
+        .Add("seats.takeover-wait", TakeoverWait)
+        .Add("seats.restore-from", RestoreFrom)
         .Add("name", Name)
         .Add("voters", Voters)
         .Add("max-voters", MaxVoters)

@@ -29,6 +29,7 @@ public static class DevelopmentExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var temporary = Path.Combine(Path.GetTempPath(), $"akka-consensus-{Guid.NewGuid():N}");
         var options = new ConsensusOptions { NodeId = "development", Join = false, ContactPoints = [], DataDirectory = temporary };
+        options.InDatabase = false;
         configure(options);
         options.Members ??= [options.NodeId ?? ""];
         return builder

@@ -8,28 +8,38 @@ namespace Akka.Consensus.Hosting;
 /// <summary>Stops the host of a node that can no longer serve, so that its supervisor restarts the process.</summary>
 internal static class HostStop
 {
+    public static void WhenNodeFails(ActorSystem system)
+    {
+        var host = HostOf(system);
+        Consensus.Get(system).Failed
+            .ContinueWith(failed => Stop(system, host, $"this node has stopped voting. {failed.Result}"), TaskScheduler.Default);
+    }
+
     public static void WhenNodeEnds(ActorSystem system)
     {
-        if (DependencyResolver.For(system).Resolver.GetService<IHostApplicationLifetime>() is not { } host)
-            return;
-        Consensus.Get(system).Failed.ContinueWith(failed => Stop($"this node has stopped voting. {failed.Result}"), TaskScheduler.Default);
+        var host = HostOf(system);
+        if (Consensus.Get(system).Seat is null)
+            WhenNodeFails(system);
         Cluster.Cluster.Get(system).RegisterOnMemberRemoved(() =>
         {
             if (CoordinatedShutdown.Get(system).ShutdownReason
                 is null or CoordinatedShutdown.ClusterDowningReason or CoordinatedShutdown.ClusterLeavingReason)
             {
-                Stop("this node was downed or removed from the cluster. "
+                Stop(system, host, "this node was downed or removed from the cluster. "
                     + $"{MemberState.Of(system).DownReason ?? "The other members have logged the reason."} Restart the process to rejoin.");
             }
         });
+    }
 
-        void Stop(string why)
-        {
-            if (host.ApplicationStopping.IsCancellationRequested)
-                return;
-            system.ConsensusLog().Error("Stopping the host, because {0}", why);
-            Environment.ExitCode = 1;
-            host.StopApplication();
-        }
+    private static IHostApplicationLifetime? HostOf(ActorSystem system) =>
+        DependencyResolver.For(system).Resolver.GetService<IHostApplicationLifetime>();
+
+    private static void Stop(ActorSystem system, IHostApplicationLifetime? host, string why)
+    {
+        if (host is null || host.ApplicationStopping.IsCancellationRequested)
+            return;
+        system.ConsensusLog().Error("Stopping the host, because {0}", why);
+        Environment.ExitCode = 1;
+        host.StopApplication();
     }
 }

@@ -38,6 +38,8 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         var (consensus, locks) = (Consensus.Get(context.ActorSystem), ReplicatedLocks.Get(context.ActorSystem));
         if (Remoting.TcpTransport.TlsOf((ExtendedActorSystem)context.ActorSystem)?.Expired is { } expired)
             return new HealthCheckResult(context.Registration.FailureStatus, expired);
+        if (!consensus.JournalOpened.IsCompleted && consensus.JournalProblem is { } wait)
+            return Result(context.Registration.FailureStatus, wait, tolerated: null);
         try
         {
             await locks.ListAsync(QuorumProbe.Lock, timeout: _timeout, cancellationToken: cancellationToken).ConfigureAwait(false);
@@ -48,6 +50,9 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         }
         catch (Exception missing) when (missing is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
         {
+            if (consensus.JournalProblem is { } problem)
+                return Result(context.Registration.FailureStatus, $"No quorum of the voters responded. {problem}", tolerated: null);
+
             // A timeout alone does not tell which side was slow.
             return Result(context.Registration.FailureStatus, consensus.View.LacksQuorum
                 ? "No quorum of the voters responded. This node cannot reach a majority of them."

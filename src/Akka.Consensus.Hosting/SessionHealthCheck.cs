@@ -29,6 +29,7 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
         string?[] problems =
         [
             JoinCheck.Of(system).Problem ?? MemberState.Of(system).SecondCluster,
+            Consensus.Get(system).JournalProblem,
             LeaseOwners.Of(system).Problem,
             ParticipantProblems.Of(system).Degrading.FirstOrDefault(),
             Actors.ActiveTransactions.Get(system).DescribeStuck(Consensus.Get(system).Settings.TransactionStuckAfter),

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
@@ -6,6 +7,7 @@ using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Seats;
 using Akka.Consensus.Telemetry;
 
 namespace Akka.Consensus;
@@ -17,6 +19,7 @@ namespace Akka.Consensus;
 public sealed class Consensus : IExtension
 {
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private IJournalStore? _store;
 
     internal Consensus(ExtendedActorSystem system)
     {
@@ -44,6 +47,8 @@ public sealed class Consensus : IExtension
         });
         var cluster = Cluster.Cluster.Get(system);
         var isVoter = IsVoter = cluster.SelfRoles.Contains(Settings.Role);
+        if (!isVoter && Settings.Seats is not null)
+            JournalExtension.Get(system); // explains a missing seat, or releases the chosen one with the ActorSystem
         if (!isVoter && Settings.Name.Length > 0)
             Settings.CheckVoter();
         if (isVoter)
@@ -58,10 +63,7 @@ public sealed class Consensus : IExtension
                 system.ConsensusLog().Warning(
                     "akka.remote.use-passive-connections is off, so this voter cannot respond to most CLI commands, or to "
                     + "clients outside the cluster whose ports it cannot reach. Turn the setting on.");
-            var store = JournalExtension.Get(system).Store;
-            store.RequireRows(Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
-                .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id));
-            store.Hold.Taken.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
+            OpenJournal(system);
             Show(system);
             if (Peers.Identity.IsDrill)
                 BeginDrill(system, cluster);
@@ -83,7 +85,7 @@ public sealed class Consensus : IExtension
             return;
         _failed.Task.ContinueWith(_ => guardian.Tell(Guardian.StopVoting.Instance), TaskScheduler.Default);
         ShutdownHandOver.BeforeShutdown(system, this, guardian);
-        if (!Settings.PeerNames.IsEmpty && !Peers.Identity.IsDrill)
+        if (!Settings.PeerNames.IsEmpty && !Peers.Identity.IsDrill && Seat is null)
             PeerSearch.Start(system, Settings.PeerNames, Peers, isNeeded: () => true);
     }
 
@@ -97,6 +99,15 @@ public sealed class Consensus : IExtension
     public Task<string> Failed => _failed.Task;
 
     internal Peers Peers { get; }
+
+    /// <summary>This node's seat; null unless <c>akka.consensus.in-database</c> is on.</summary>
+    internal SeatKeeper? Seat => (_store as SeatStore)?.Keeper;
+
+    /// <summary>Completes when the roles may start. Only a seat may have to be waited for. Never fails.</summary>
+    internal Task JournalOpened { get; private set; } = Task.CompletedTask;
+
+    /// <summary>What this node's journal or seat waits for; null for nothing.</summary>
+    internal string? JournalProblem => _store?.Problem;
 
     /// <summary>Whether this node runs the roles of a voter. In its group it may be a learner, or not a member.</summary>
     internal bool IsVoter { get; }
@@ -120,15 +131,22 @@ public sealed class Consensus : IExtension
 
     /// <summary>
     /// Adds a node's id and cluster roles to the configuration that creates its ActorSystem. A node with <c>akka.consensus.name</c> needs
-    /// this: its id is read from its data directory, or generated if the directory is empty. <c>WithConsensus</c> and <c>akka-consensus
-    /// node</c> call it.
+    /// this: its id is read from its data directory, or generated if the directory is empty. So does a node with
+    /// <c>akka.consensus.in-database</c>: each call chooses a seat for one ActorSystem. <c>WithConsensus</c> and
+    /// <c>akka-consensus node</c> call it.
     /// </summary>
     /// <exception cref="ConsensusConfigurationException">The name is invalid, or the data directory belongs to another node.</exception>
-    /// <exception cref="JournalException">The data directory cannot be written to.</exception>
-    public static Config Identify(Config config)
+    /// <exception cref="JournalException">The data directory or the database cannot be used.</exception>
+    public static Config Identify(Config config) => Identify(config, ActorSystemSetup.Empty);
+
+    /// <inheritdoc cref="Identify(Config)"/>
+    /// <param name="config">The configuration.</param>
+    /// <param name="setup">With <c>akka.consensus.in-database</c>: has the <c>DataOptions</c> of Akka.Persistence.Sql, if any.</param>
+    public static Config Identify(Config config, ActorSystemSetup setup)
     {
         ArgumentNullException.ThrowIfNull(config);
-        return NodeRoles.Of(config) is { IsEmpty: false } own ? own.WithFallback(config) : config;
+        ArgumentNullException.ThrowIfNull(setup);
+        return NodeRoles.Of(config, setup) is { IsEmpty: false } own ? own.WithFallback(config) : config;
     }
 
     /// <summary>
@@ -142,7 +160,35 @@ public sealed class Consensus : IExtension
     /// <summary>Permanently stops this node's votes. Called by a role that finds its own state invalid.</summary>
     internal void Fail(string reason) => _failed.TrySetResult(reason);
 
-    private void GiveUp(ActorSystem system, JournalException taken)
+    private void OpenJournal(ExtendedActorSystem system)
+    {
+        var store = _store = JournalExtension.Get(system).Store;
+        var roles = Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
+            .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id).ToList();
+        store.RequireRows(roles);
+        store.Hold.Taken.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
+        var meter = new RoleMeter(Settings, RolePaths.NameOf(Core.Role.Acceptor));
+        store.ReportRetries(problem =>
+        {
+            meter.WriteFailed();
+            if (LogLimit.Of(system).TryPass("failed write of the journal", out _))
+                system.ConsensusLog().Error("{0}", problem);
+        });
+        if (store is not SeatStore seat)
+            return;
+        Peers.Routes.Hold = store.Hold;
+        var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        JournalOpened = opened.Task;
+        SeatOpening.RunAsync(system, Settings, seat, roles).ContinueWith(opening =>
+        {
+            if (opening.Exception?.InnerException is { } failure)
+                GiveUp(system, failure);
+            else
+                opened.SetResult();
+        }, TaskScheduler.Default);
+    }
+
+    private void GiveUp(ActorSystem system, Exception taken)
     {
         system.ConsensusLog().Error("This voter has stopped permanently. {0}", taken.Message);
         Fail($"This voter has stopped permanently. {taken.Message}");

@@ -6,6 +6,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
@@ -68,6 +69,7 @@ public sealed class ConsensusSettings
         Limits = new GroupSettings
         {
             Release = ProductVersion.Version,
+            HasSeats = Journal.InDatabase,
             MayBootstrap = Name.Length > 0 && !Join && (BootstrapNodes.IsEmpty || BootstrapNodes.Contains(Name)),
             ElectionTimeout = Positive(config, "election-timeout"),
             SwapsUnresponsiveVoters = swaps,
@@ -105,6 +107,8 @@ public sealed class ConsensusSettings
             MaxQueries = AtLeastOne(config, "client.max-queries"),
             OperatorSecret = OperatorSecret(config),
         };
+        Seats = Journal.InDatabase ? new SeatSettings(Positive(config, "seats.takeover-wait"), Client.ClockDrift) : null;
+        RestoreFrom = DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? "");
         Commit = new CommitSettings
         {
             RetryInterval = Positive(config, "transactions.retry-interval"),
@@ -182,6 +186,12 @@ public sealed class ConsensusSettings
 
     /// <summary>The database of the journal.</summary>
     internal JournalSettings Journal { get; }
+
+    /// <summary>The times of this node's seat; null unless <c>akka.consensus.in-database</c> is on.</summary>
+    internal SeatSettings? Seats { get; }
+
+    /// <summary>The backup from which a group with seats begins; empty for none.</summary>
+    internal string RestoreFrom { get; }
 
     /// <summary>The time between two heartbeats.</summary>
     public TimeSpan HeartbeatInterval { get; }
@@ -333,7 +343,9 @@ public sealed class ConsensusSettings
         if (Members.Append(NodeId).FirstOrDefault(m => m.Value.Length > 0 && !m.IsSound) is { Value: { } id })
             throw new ConsensusConfigurationException($"The id '{id}' in akka.consensus.node-id or akka.consensus.members must have at "
                 + $"most {NodeId.MaxLength} characters of valid UTF-16.");
-        if (Name.Length > 0)
+        if (Seats is not null)
+            CheckSeats(Seats);
+        if (Name.Length > 0 || Seats is not null)
             CheckNamed();
         if (Environment.Length > 0)
             CheckEnvironment();
@@ -382,6 +394,18 @@ public sealed class ConsensusSettings
     private static Actor.Address SeedOf(string text) => Actor.Address.TryParse(text, out var seed) && seed.HasGlobalScope
         ? seed
         : throw new ConsensusConfigurationException($"The seed node '{text}' is not an address such as akka.tcp://shop@10.0.0.1:4053.");
+
+    private void CheckSeats(SeatSettings seats)
+    {
+        var conflict = !Members.IsEmpty ? "members" : Join ? "join" : !BootstrapNodes.IsEmpty ? "bootstrap-nodes"
+            : !ContactPoints.IsEmpty ? "client.contact-points" : null;
+        if (conflict is not null)
+            throw new ConsensusConfigurationException($"{Section}in-database takes the place of {Section}{conflict}. Remove one of them.");
+        if (int.IsEvenInteger(Voters))
+            throw new ConsensusConfigurationException($"With {Section}in-database, {Section}voters must be odd. Use {Voters + 1}.");
+        if (seats.TakeoverWait < 5 * seats.PollInterval)
+            throw new ConsensusConfigurationException($"{Section}seats.takeover-wait must be at least 5s.");
+    }
 
     private void CheckNamed()
     {

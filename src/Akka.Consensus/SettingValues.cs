@@ -13,6 +13,10 @@ internal static class SettingValues
     private static readonly string[] ClockFormats =
         [@"h\:mm\:ss", @"h\:mm\:ss\.FFFFFFF", @"d\.hh\:mm\:ss", @"d\.hh\:mm\:ss\.FFFFFFF"];
 
+    /// <summary>A text as a HOCON string.</summary>
+    public static string Quoted(string text) =>
+        '"' + text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal) + '"';
+
     /// <summary>Reads a duration; null if the text is none. Only zero needs no unit.</summary>
     public static TimeSpan? ParseDuration(string text)
     {

@@ -16,6 +16,9 @@ namespace Akka.Consensus.Core.Administration;
 /// <param name="Group">A random number that identifies the new group.</param>
 internal sealed record NewEpoch(int Epoch, long Group)
 {
+    /// <summary>A restored group's revisions begin at its epoch times this.</summary>
+    public const long RevisionsPerEpoch = 1_000_000;
+
     /// <summary>See <see cref="BeginEpoch.Floor"/>.</summary>
     public long Floor { get; init; }
 
@@ -24,7 +27,7 @@ internal sealed record NewEpoch(int Epoch, long Group)
 
     // Above the configurations and revisions of all earlier epochs, including those that the survivor has not heard of. A group
     // runs out of ids after a few thousand changes.
-    private long First => Epoch * 1_000_000L;
+    private long First => Epoch * RevisionsPerEpoch;
 
     /// <summary>The events that make the acceptor of registers keep decided values. Store them before the log's checkpoint.</summary>
     public IEnumerable<IEvent> CarryOverRegisters(IEnumerable<Proposal> decided) =>

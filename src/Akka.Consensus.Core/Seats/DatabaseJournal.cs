@@ -15,12 +15,7 @@ internal class DatabaseJournal(RowCheck rows, SeatHolder? holder)
     /// <summary>Why a write is waiting; null if none is.</summary>
     public string? Obstacle { get; private set; }
 
-    /// <summary>Set by the shell, to end the retries.</summary>
-    public bool IsClosed { get; set; }
-
-    private string? Refusal => IsClosed ? "The journal is closed."
-        : holder is { Phase: SeatPhase.Ended } ? holder.Loss ?? "The seat is released."
-        : rows.Loss;
+    private string? Refusal => holder is { Phase: SeatPhase.Ended } ? holder.Loss ?? "The seat is released." : rows.Loss;
 
     /// <summary>
     /// Returns when the rows count. It fails if they never will, or if a late insert has taken their numbers. The roles must then read

@@ -97,12 +97,13 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Reads the table, and changes it if that is due.</summary>
     public IEnumerable<Statement> Step()
     {
-        var outcome = new Outcome();
+        // The first step only reads, so that the shell can look for exited holders before a seat is chosen.
+        var (outcome, isFirst) = (new Outcome(), !view.HasRead);
         foreach (var statement in Refresh(outcome))
             yield return statement;
         foreach (var statement in !outcome.HasFailed && Phase == SeatPhase.Choosing ? choice.Inspect(outcome) : [])
             yield return statement;
-        foreach (var statement in outcome.HasFailed ? [] : Change(Decide(), outcome))
+        foreach (var statement in outcome.HasFailed || isFirst ? [] : Change(Decide(), outcome))
             yield return statement;
         Failure = outcome.Failure;
     }

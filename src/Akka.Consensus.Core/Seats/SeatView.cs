@@ -15,6 +15,9 @@ internal class SeatView(SeatSettings settings, RowCheck rows)
 
     public SeatTable Table { get; private set; } = SeatTable.Empty;
 
+    /// <summary>Whether a read has succeeded.</summary>
+    public bool HasRead => _firstNumber is not null;
+
     /// <summary>When the last successful read ended.</summary>
     public TimeSpan Now { get; private set; }
 

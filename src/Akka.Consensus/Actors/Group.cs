@@ -37,7 +37,8 @@ internal sealed class Group : UntypedActor
                 ? Core.Members.BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch)
                 : null,
             SerialFloor = settings.IsForDevelopment ? (long)(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMicroseconds : 0,
-            HasStoodBy = Journal.StandByMark.Exists(settings.DataDirectory),
+            HasStoodBy = consensus.Seat is null && Journal.StandByMark.Exists(settings.DataDirectory),
+            IsFounder = consensus.Seat?.Read(holder => holder.IsFounder) == true,
         };
         Supervise(Role.Acceptor, NewAcceptor);
         Supervise(Role.Learner, NewLearner);

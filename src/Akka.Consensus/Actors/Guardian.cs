@@ -38,10 +38,14 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             return;
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
         _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
-        _file = new PeerFile(consensus.Settings.DataDirectory, _log);
-        consensus.Peers.Discovery.Seeds = [.. _cluster.Settings.SeedNodes, .. consensus.Settings.SeedNodes, .. _file.Addresses.Values];
-        consensus.Peers.Discovery.Remembered = _file.Addresses;
-        StartGroup();
+        _file = consensus.Seat is null ? new PeerFile(consensus.Settings.DataDirectory, _log) : null;
+        var discovery = consensus.Peers.Discovery;
+        discovery.Remembered = _file?.Addresses ?? discovery.Remembered;
+        discovery.Seeds = [.. _cluster.Settings.SeedNodes, .. consensus.Settings.SeedNodes, .. discovery.Remembered.Values];
+        if (consensus.JournalOpened.IsCompleted)
+            StartGroup();
+        else
+            consensus.JournalOpened.PipeTo(Self, success: () => JournalOpened.Instance);
         _inlets = Context.Watch(Context.ActorOf(Inlet.OfGroup(consensus, _router), consensus.Settings.Group));
         if (consensus.Settings.Group != LockClientSettings.UsualGroup)
             Context.Watch(Context.ActorOf(Inlet.OfGateway(consensus, _router), RolePaths.AnyGatewayName));
@@ -62,7 +66,9 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             Context.ActorOf(monitor.WithDeploy(Deploy.Local));
         }
 
-        if (!_group.IsNobody() && !peers.Identity.IsDrill)
+        // Other processes connect as soon as they have this one's address, so it is published only after the subscription.
+        _consensus.Seat?.Attach(new SeatNode((ExtendedActorSystem)Context.System, _consensus, _consensus.Seat));
+        if (_router is not null && !peers.Identity.IsDrill)
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }
 
@@ -119,7 +125,11 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 break;
             case AssociationEvent association:
                 if (association is AssociatedEvent)
-                    _consensus.Peers.Routes.Gates.Open(association.RemoteAddress);
+                    Connected(association.RemoteAddress);
+                break;
+            case JournalOpened:
+                if (_group.IsNobody() && !_isStopping)
+                    StartGroup();
                 break;
             case Seek:
                 SeekVoters();
@@ -129,7 +139,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 break;
             case StopVoting:
                 _isStopping = true;
-                Context.Stop(_group);
+                if (!_group.IsNobody())
+                    Context.Stop(_group);
                 break;
             case Terminated ended when ended.ActorRef.Equals(_group):
                 Stopped();
@@ -160,6 +171,12 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         StartGroup();
     }
 
+    private void Connected(Akka.Actor.Address address)
+    {
+        _consensus.Peers.Routes.Gates.Contacts?.Add(address);
+        _consensus.Peers.Routes.Gates.Open(address);
+    }
+
     private void Add(Member member)
     {
         if (_places.IsReplaced(member.UniqueAddress))
@@ -174,7 +191,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
 
     /// <summary>This node knows best where it is. And a voter's former address is downed only after the voter is back elsewhere.</summary>
     private bool IsStaleAddress(NodeId node, Member member) => _consensus.Peers.Find(node) != member.Address
-        && (member.Status is MemberStatus.Down or MemberStatus.Exiting || (node == _consensus.Settings.NodeId && !_group.IsNobody()));
+        && (member.Status is MemberStatus.Down or MemberStatus.Exiting || (node == _consensus.Settings.NodeId && _router is not null));
 
     private void Remove(Member member)
     {
@@ -233,7 +250,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         var (peers, self) = (_consensus.Peers, _consensus.Settings.NodeId);
         if (peers.Identity.Membership is { IsKnown: true } membership && !_isStopping)
-            _file!.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.Discovery.LastAddressOf, peers.Find);
+            _file?.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.Discovery.LastAddressOf, peers.Find);
         var isDue = Clock.Now >= _outsidersAt;
         if (isDue)
             _outsidersAt = Clock.Now + ForeignMembers.SearchInterval;
@@ -244,6 +261,11 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private sealed class Seek
     {
         public static Seek Instance { get; } = new();
+    }
+
+    private sealed class JournalOpened : INoSerializationVerificationNeeded
+    {
+        public static JournalOpened Instance { get; } = new();
     }
 
     /// <summary>This node must not vote any more, so its roles must stop.</summary>

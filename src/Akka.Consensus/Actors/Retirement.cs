@@ -31,7 +31,10 @@ internal sealed class Retirement(ActorSystem system, Consensus consensus, IActor
         var reason = $"{consensus.Settings.NodeId} was removed from the group. Restart this process to rejoin under a new id.";
         try
         {
-            NodeIdentity.MarkRemoved(consensus.Settings.DataDirectory, consensus.Settings.NodeId);
+            if (consensus.Seat is { } seat)
+                seat.Farewell = new Core.Seats.Farewell(IsHandedOver: true, IsRemoved: true);
+            else
+                NodeIdentity.MarkRemoved(consensus.Settings.DataDirectory, consensus.Settings.NodeId);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -346,6 +346,12 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     private void GiveUp(Exception reason)
     {
+        if (reason is JournalCorruptException && _consensus.Seat is { } seat)
+        {
+            seat.Farewell = new Core.Seats.Farewell(IsDamaged: true);
+            reason = JournalFailures.OfSeat(reason);
+        }
+
         _log.Error(reason is JournalException ? null : reason, "The {0} has stopped permanently. {1}", _self.Role, reason.Message);
         _consensus.Fail($"The {RolePaths.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
         Context.Stop(Self);

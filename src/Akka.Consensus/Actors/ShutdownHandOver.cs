@@ -28,14 +28,21 @@ internal static class ShutdownHandOver
         Add(CoordinatedShutdown.PhaseClusterLeave, "consensus-hand-over-transactions", async () =>
         {
             var end = Clock.Now + shutdown.Timeout(CoordinatedShutdown.PhaseClusterLeave) * 0.7;
-            await new TransactionHandOver(Core.Role.Coordinator).RunAsync(guardian, () => Clock.Now < end && !consensus.Failed.IsCompleted)
-                .ConfigureAwait(false);
+            var isHandedOver = await RunAsync(Core.Role.Coordinator).ConfigureAwait(false);
+
+            // A seat's journal is deleted after the group has removed its node, unless a transaction may still need it.
+            if (isHandedOver && consensus.Seat is { } seat && !consensus.Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId)
+                && await RunAsync(Core.Role.CommitAcceptor).ConfigureAwait(false))
+                seat.Farewell = seat.Farewell with { IsHandedOver = true };
+
+            Task<bool> RunAsync(Core.Role role) =>
+                new TransactionHandOver(role).RunAsync(guardian, () => Clock.Now < end && !consensus.Failed.IsCompleted);
         });
 
         // A host runs the shutdown even if its ActorSystem has already terminated. Then no role would respond.
         void Add(string phase, string name, Func<Task> handOver) => shutdown.AddTask(phase, name, async () =>
         {
-            if (!system.WhenTerminated.IsCompleted)
+            if (!system.WhenTerminated.IsCompleted && consensus.JournalOpened.IsCompleted)
                 await handOver().ConfigureAwait(false);
             return Done.Instance;
         });
@@ -45,13 +52,15 @@ internal static class ShutdownHandOver
     public static async Task HandOverVoteAsync(Consensus consensus, TimeSpan limit, CancellationToken cancellation)
     {
         consensus.View.IsStopping = true;
+        consensus.Seat?.WakeUp();
         var longest = new VoterTimes(consensus.Settings.Limits.ElectionTimeout).LongestHandOver;
         for (var end = Clock.Now + (limit < longest ? limit : longest); Clock.Now < end && MustWait(consensus);)
             await Task.Delay(PollInterval, cancellation).ConfigureAwait(false);
     }
 
-    private static bool MustWait(Consensus consensus) =>
-        consensus is { Settings.Name.Length: > 0, View.StopAdvice: Advice.Wait, Failed.IsCompleted: false };
+    // The table of seats shows a process seconds before its node can greet the leader.
+    private static bool MustWait(Consensus consensus) => consensus is { Settings.Name.Length: > 0, Failed.IsCompleted: false }
+        && (consensus.View.StopAdvice == Advice.Wait || consensus.Seat?.Read(holder => holder.ExpectsLearner) == true);
 
     private static async Task HandOverAsync(Consensus consensus, IActorRef guardian)
     {

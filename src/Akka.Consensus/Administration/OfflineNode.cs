@@ -35,6 +35,9 @@ internal sealed class OfflineNode : IAsyncDisposable
         _settings = ConsensusSettings.Create(_system.Settings.Config);
     }
 
+    /// <summary>Uses the journal of an ActorSystem whose roles have not started. Do not dispose this instance.</summary>
+    public OfflineNode(ActorSystem system, ConsensusSettings settings) => (_system, _settings) = (system, settings);
+
     /// <summary>Reads the journal.</summary>
     /// <exception cref="JournalException">It is in use, or damaged.</exception>
     public async Task<Survivor> ReadAsync()

@@ -20,7 +20,7 @@ internal sealed class HighWaterMark : IDisposable
     // An idle node should not write to its disk. So this timer runs once after a mark was written, not periodically.
     private static readonly TimeSpan SyncDelay = TimeSpan.FromSeconds(5);
 
-    private readonly SafeFileHandle _file;
+    private readonly SafeFileHandle? _file;
     private readonly Dictionary<UInt128, RoleMark> _roles;
     private readonly HashSet<int> _taken;
     private readonly Timer _sync;
@@ -50,6 +50,12 @@ internal sealed class HighWaterMark : IDisposable
         _sync = new Timer(_ => Sync());
     }
 
+    private HighWaterMark()
+    {
+        (Path, Found, _roles, _taken) = ("this process", [], [], []);
+        _sync = new Timer(_ => { });
+    }
+
     /// <summary>The file's path.</summary>
     public string Path { get; }
 
@@ -71,6 +77,9 @@ internal sealed class HighWaterMark : IDisposable
             Create(path);
         return new HighWaterMark(path, isMissing);
     }
+
+    /// <summary>A mark without a file, which protects only the restarts of roles within this process.</summary>
+    public static HighWaterMark InMemory() => new();
 
     /// <summary>The mark of one role. Only one incarnation of the role may use it at a time.</summary>
     public RoleMark Of(string persistenceId)
@@ -98,7 +107,7 @@ internal sealed class HighWaterMark : IDisposable
         lock (_lock)
         {
             _isDisposed = true;
-            _file.Dispose();
+            _file?.Dispose();
         }
     }
 
@@ -106,6 +115,8 @@ internal sealed class HighWaterMark : IDisposable
     /// <exception cref="IOException">The disk reported an error.</exception>
     internal void Write(ReadOnlySpan<byte> slot, long offset)
     {
+        if (_file is null)
+            return;
         RandomAccess.Write(_file, slot, offset);
         if (Interlocked.Exchange(ref _isDirty, 1) == 0)
             _sync.Change(SyncDelay, Timeout.InfiniteTimeSpan);
@@ -115,7 +126,7 @@ internal sealed class HighWaterMark : IDisposable
     {
         lock (_lock)
         {
-            if (_isDisposed || Interlocked.Exchange(ref _isDirty, 0) == 0)
+            if (_file is null || _isDisposed || Interlocked.Exchange(ref _isDirty, 0) == 0)
                 return;
             try
             {

@@ -34,8 +34,16 @@ internal interface IJournalStore : IDisposable
     /// </summary>
     bool HasFormerJournal => false;
 
+    /// <summary>What the store waits for; null for nothing. Thread-safe.</summary>
+    string? Problem => null;
+
     /// <summary>Confirms that no other process uses the database.</summary>
     JournalHold Hold { get; }
+
+    /// <summary>Reports each failure of a write that the store repeats by itself, and that therefore no role sees.</summary>
+    void ReportRetries(Action<string> report)
+    {
+    }
 
     /// <summary>Refuses a journal that lacks the last rows of a role. A store that can list its roles has done so on opening.</summary>
     /// <exception cref="JournalException">Rows are missing, or the database cannot be asked.</exception>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Consensus.Journal.Postgres;
+using Akka.Consensus.Journal.Seats;
 
 namespace Akka.Consensus.Journal;
 
@@ -79,6 +80,8 @@ internal sealed class JournalExtension : IExtension
     {
         var settings = JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
         var directory = Path.GetFullPath(settings.DataDirectory);
+        if (settings.InDatabase)
+            return new JournalExtension(system, SeatStore.Open(new(system.Settings.Config.GetString("akka.consensus.node-id"))), directory);
         if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
         {
             throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin. "

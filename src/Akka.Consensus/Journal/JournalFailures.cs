@@ -8,12 +8,19 @@ namespace Akka.Consensus.Journal;
 /// <summary>Explains problems with a journal to an operator, for any kind of store.</summary>
 internal static class JournalFailures
 {
+    private const string MustNotVote = "This node must not vote.";
+
+    /// <summary>The same damage, with the remedy for a seat.</summary>
+    public static JournalException OfSeat(Exception damage) => new(
+        $"{damage.Message.Split(MustNotVote)[0]}No process takes this seat again until the group has removed its node. Restart this "
+        + "process. If half or more of the voters' journals are damaged, stop all replicas and restore the database.", damage);
+
     /// <summary>The journal's content is damaged.</summary>
     /// <param name="journal">The journal's file or database.</param>
     /// <param name="found">What was found.</param>
     /// <param name="cause">The database's error; null if there is none.</param>
     public static JournalCorruptException Damaged(string journal, string found, Exception? cause = null) => new(
-        $"The journal '{journal}' is damaged: {found}. This node must not vote. The group stays available while a majority of its voters "
+        $"The journal '{journal}' is damaged: {found}. {MustNotVote} The group stays available while a majority of its voters "
         + "runs. Do not delete or repair the journal, or replace it with an older copy, because the node would lose its votes. Keep it for "
         + "diagnosis. If this node has a name, move its whole data directory aside, and start it with an empty one. With fixed ids, "
         + "leave this node stopped, start another with --join, a new id and an empty data directory, and run "

@@ -38,7 +38,10 @@ internal sealed class JournalHold
 
     /// <summary>Confirms the hold.</summary>
     /// <param name="asked">When the check started: <see cref="Now"/>.</param>
-    public void Confirm(TimeSpan asked) => Volatile.Write(ref _until, (asked + Validity).Ticks);
+    public void Confirm(TimeSpan asked) => HoldUntil(asked + Validity);
+
+    /// <summary>Sets the end of a hold that has times of its own, as a seat's has.</summary>
+    public void HoldUntil(TimeSpan end) => Volatile.Write(ref _until, end.Ticks);
 
     /// <summary>Another process has taken the journal, or may have.</summary>
     public void Lose(JournalException reason) => _taken.TrySetResult(reason);

@@ -21,6 +21,9 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
     /// <summary>The application's Akka.Persistence.Sql plugins.</summary>
     public const string Plugin = "plugin";
 
+    /// <summary><c>akka.consensus.in-database</c>: the journal is a seat's, in the application's plugins.</summary>
+    public bool InDatabase { get; init; }
+
     /// <summary><c>akka.consensus.journal.journal-plugin-id</c>; empty for the application's default journal.</summary>
     public string JournalPluginId { get; init; } = "";
 
@@ -36,12 +39,19 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
             DataDirectoryPath.Expand(consensus.GetString("data-dir", "")),
             $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}")
         {
+            InDatabase = consensus.GetSwitch("in-database", "akka.consensus."),
             JournalPluginId = consensus.GetString("journal.journal-plugin-id", ""),
             SnapshotPluginId = consensus.GetString("journal.snapshot-plugin-id", ""),
         };
         if (settings.Store is not (File or Sqlite or PostgreSql or Plugin))
             throw new ConsensusConfigurationException(
                 $"akka.consensus.journal.store is '{settings.Store}', but must be {File}, {Sqlite}, {PostgreSql} or {Plugin}.");
+        if (settings is { InDatabase: true, Store: Sqlite or PostgreSql })
+        {
+            throw new ConsensusConfigurationException("akka.consensus.in-database keeps the journal in the application's plugins. "
+                + $"Remove akka.consensus.journal.store = {settings.Store}.");
+        }
+
         if (settings.Store == PostgreSql && settings.ConnectionString.Length == 0)
         {
             throw new ConsensusConfigurationException(
@@ -56,7 +66,8 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
                 + "Set akka.consensus.journal.store = postgresql, or leave the connection string empty.");
         }
 
-        if (settings.Store != Plugin && (settings.JournalPluginId.Length > 0 || settings.SnapshotPluginId.Length > 0))
+        if (settings is { Store: not Plugin, InDatabase: false }
+            && (settings.JournalPluginId.Length > 0 || settings.SnapshotPluginId.Length > 0))
         {
             throw new ConsensusConfigurationException(
                 "akka.consensus.journal.journal-plugin-id and snapshot-plugin-id are for a journal in a plugin. "

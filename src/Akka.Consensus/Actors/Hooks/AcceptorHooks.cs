@@ -79,6 +79,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
     {
         var (before, after, self) = (consensus.Peers.Identity.Membership, acceptor.Membership, consensus.Settings.NodeId);
         consensus.Peers.Identity.Membership = after;
+        consensus.Seat?.WakeUp();
         if (after.Configuration != before.Configuration)
             log.Info("The voters of configuration {0} are {1}.", after.Configuration, string.Join(", ", after.Voters));
         var maps = consensus.Settings.FounderMaps;
@@ -100,7 +101,8 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
         var settings = consensus.Settings;
         var names = membership.Members.Select(m => NodeName.Of(m.Id)).Distinct().ToList();
         var allowed = names.FindAll(name => settings.BootstrapNodes.IsEmpty || settings.BootstrapNodes.Contains(name));
-        if (_hasWarnedOfBootstrap || settings.Join || !allowed.Contains(settings.Name) || allowed.Count <= settings.Voters)
+        if (_hasWarnedOfBootstrap || settings.Join || settings.Seats is not null
+            || !allowed.Contains(settings.Name) || allowed.Count <= settings.Voters)
             return;
         _hasWarnedOfBootstrap = true;
         log.Warning("{0} nodes may bootstrap a group of {1} voters. If {1} of them start with empty data directories while the others are "

@@ -77,7 +77,7 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
             role.BeginStop(now);
         consensus.View.StopAdvice = role.StopAdvice;
         now = role.Clock.Read(now);
-        if (role.Roster.IsStandingBy && consensus.Peers.StandByFor is null)
+        if (role.Roster.IsStandingBy && consensus is { Peers.StandByFor: null, Seat: null })
             Journal.StandByMark.Write(consensus.Settings.DataDirectory);
         consensus.Peers.StandByFor = role.Roster.IsStandingBy ? role.Roster.Contacts(now) : null;
         router.ForgetSilentClients();

@@ -27,6 +27,9 @@ internal sealed class Gates(TimeSpan interval, ILoggingAdapter log, TimeSpan pat
     private readonly ConcurrentDictionary<NodeAddress, Gate> _closed = new();
     private readonly Dictionary<(HostAndPort Peer, string Reason), Episode> _problems = [];
 
+    /// <summary>The only addresses that may be connected to; null for all.</summary>
+    public Contacts? Contacts { get; init; }
+
     /// <summary>An attempt to connect has failed.</summary>
     public void Close(NodeAddress address) => _closed.TryAdd(address, new Gate(Clock.Now + interval));
 
@@ -41,6 +44,8 @@ internal sealed class Gates(TimeSpan interval, ILoggingAdapter log, TimeSpan pat
     /// <summary>Whether a message may be sent now.</summary>
     public bool TryPass(NodeAddress address)
     {
+        if (Contacts?.Contains(address) == false)
+            return false;
         if (!_closed.TryGetValue(address, out var gate))
             return true;
         if (Clock.Now < gate.Until)

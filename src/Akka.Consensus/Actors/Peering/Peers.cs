@@ -33,7 +33,11 @@ internal sealed class Peers
         Discovery = new Discovery(system, this, settings);
         Senders = new Senders(this, settings);
         var gates = new Gates(system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero),
-            system.ConsensusLog("peers"), 10 * settings.Limits.ElectionTimeout, () => Discovery.IsSeeking);
+            system.ConsensusLog("peers"), 10 * settings.Limits.ElectionTimeout, () => Discovery.IsSeeking)
+        {
+            Contacts = settings.Seats is null ? null
+                : new Contacts(() => Members.Concat(Discovery.Seeds).Append(system.Provider.DefaultAddress)),
+        };
         Routes = new Routes(system, settings.Group, gates);
         Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
     }

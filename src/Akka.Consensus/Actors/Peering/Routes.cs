@@ -21,6 +21,12 @@ internal sealed class Routes(ExtendedActorSystem system, string group, Gates gat
     /// <summary>Whether nothing is sent to other processes any more.</summary>
     public bool IsSilent => _isSilent;
 
+    /// <summary>
+    /// The hold on this node's seat; null without one. While it is not confirmed, even the process's clients send nothing. So its locks
+    /// end soon after another process has taken its place.
+    /// </summary>
+    public Journal.JournalHold? Hold { private get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Call this before Akka.Remote stops. The roles outlive it, and Akka would log an error for each later message.</summary>
     public void FallSilent() => _isSilent = true;
 
@@ -33,7 +39,7 @@ internal sealed class Routes(ExtendedActorSystem system, string group, Gates gat
     {
         if (address == system.Provider.DefaultAddress)
             return Own((address, role));
-        if (_isSilent || !Gates.TryPass(address))
+        if (_isSilent || Hold?.IsConfirmed == false || !Gates.TryPass(address))
             return ActorRefs.Nobody;
         if (_references.TryGetValue((address, role), out var known))
             return known;

@@ -45,7 +45,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
         if (UsesClusterBootstrap(config))
             return "Cluster Bootstrap";
         var usesLog = !HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty
-            || config.GetString("akka.consensus.environment", "") != "";
+            || config.GetString("akka.consensus.environment", "") != "" || config.GetBoolean("akka.consensus.in-database");
         if (usesLog)
             return null;
         return config.GetBoolean("akka.consensus.development")
@@ -111,7 +111,8 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
         }
         else
         {
-            log.Info("This node joins or forms the Akka cluster through akka.consensus.peers and the log.");
+            log.Info("This node joins or forms the Akka cluster through {0} and the log.",
+                settings.Seats is null ? "akka.consensus.peers" : "the database");
             await new ClusterFormation(system, line => log.Info("{0}", line)).RunAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
@@ -166,7 +167,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     {
         var settings = consensus.Settings;
         var votes = consensus.Peers.Identity.Membership.IsVoter(settings.NodeId);
-        if (hasLog && (votes || !settings.PeerNames.IsEmpty || settings.Environment.Length > 0))
+        if (hasLog && (votes || !settings.PeerNames.IsEmpty || settings.Environment.Length > 0 || settings.Seats is not null))
             return LongSearch;
         return consensus.IsVoter || !settings.PeerNames.IsEmpty ? ShortSearch : TimeSpan.Zero;
     }

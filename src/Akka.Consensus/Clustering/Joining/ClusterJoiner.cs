@@ -74,7 +74,7 @@ internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> a
     /// <summary>Asks to join through these addresses, unless Akka is already asking them. That never forms a cluster.</summary>
     public void Join(IEnumerable<Address> addresses)
     {
-        var others = addresses.Where(address => address != _cluster.SelfAddress).ToList();
+        var others = addresses.Where(address => address != _cluster.SelfAddress && Targets.MayContact(address)).ToList();
         if (_checksTargets)
         {
             Targets.Refresh(others);

@@ -21,7 +21,7 @@ internal sealed class JoinTargets(ExtendedActorSystem system)
     public void Refresh(IEnumerable<Address> addresses)
     {
         var now = Clock.Now;
-        foreach (var address in addresses)
+        foreach (var address in addresses.Where(MayContact))
         {
             var wasAsked = _asked.TryGetValue(address, out var times);
             if (wasAsked && now - times.Last < Interval)
@@ -30,6 +30,9 @@ internal sealed class JoinTargets(ExtendedActorSystem system)
             _ = AskAsync(address);
         }
     }
+
+    /// <inheritdoc cref="Actors.Peering.Contacts"/>
+    public bool MayContact(Address address) => Consensus.Get(system).Peers.Routes.Gates.Contacts?.Contains(address) != false;
 
     /// <summary>Whether a process has responded at an address, and may belong in the same cluster as this one.</summary>
     public bool Permits(Address address) => _responses.ContainsKey(address) && !IsForeign(address);

@@ -12,7 +12,7 @@ internal sealed class PluginEvents(PluginThread thread, string prefix)
     private readonly string _writer = Guid.NewGuid().ToString("N");
 
     /// <inheritdoc cref="IJournalTable.Thread"/>
-    public StoreThread Thread => thread;
+    public PluginThread Thread => thread;
 
     /// <summary>Writes events atomically.</summary>
     public void Write(string persistenceId, params IEnumerable<(long Number, object Payload)> events)

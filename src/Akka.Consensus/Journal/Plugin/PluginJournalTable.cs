@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Serialization;
 using Akka.Persistence;
 
@@ -8,7 +9,7 @@ namespace Akka.Consensus.Journal.Plugin;
 /// The roles do not use that plugin directly. They would write their next batch after a failed one, which leaves a gap, and nothing would
 /// raise the high-water mark. Here one write is in flight at a time, and <see cref="JournalWriter"/> answers the roles.
 /// </remarks>
-internal sealed class PluginJournalTable(PluginEvents events, PluginFormat format) : IJournalTable
+internal sealed class PluginJournalTable(PluginRows events, PluginFormat format) : IJournalTable
 {
     // The pieces of row N have numbers from N times this, or higher ones after a failed write. So those below are of earlier rows.
     private const long PiecesPerRow = 1024;
@@ -20,8 +21,8 @@ internal sealed class PluginJournalTable(PluginEvents events, PluginFormat forma
     public void Write(IReadOnlyList<IPersistentRepresentation> rows)
     {
         // Akka's writes are atomic only for one persistence id. After a failure all roles of the batch restart and read what is there.
-        foreach (var role in rows.GroupBy(row => row.PersistenceId))
-            events.Write(role.Key, [.. role.Select(row => (row.SequenceNr, Pack(row)))]);
+        events.Write([.. rows.GroupBy(row => row.PersistenceId)
+            .Select(role => new RowBatch(role.Key, role.First().SequenceNr, [.. role.Select(Pack)]))]);
     }
 
     /// <inheritdoc />
@@ -43,14 +44,14 @@ internal sealed class PluginJournalTable(PluginEvents events, PluginFormat forma
 
     /// <summary>Writes the pieces of a large row, such as a checkpoint of the log.</summary>
     /// <returns>The payload of the row itself.</returns>
-    private object Pack(IPersistentRepresentation row)
+    private byte[] Pack(IPersistentRepresentation row)
     {
         var bytes = ((StoredRow)row.Payload).Bytes;
         if (!format.NeedsPieces(bytes))
-            return format.PayloadOf(bytes);
+            return bytes;
         var pieces = PieceRange.IdOf(row.PersistenceId);
         var first = Math.Max(events.Highest(pieces) + 1, row.SequenceNr * PiecesPerRow);
-        return PieceRange.Write(bytes, first, (number, piece) => events.Write(pieces, (number, piece)));
+        return PieceRange.Write(bytes, first, (number, piece) => events.Write(new RowBatch(pieces, number, [piece])));
     }
 
     private byte[] Unpack(IPersistentRepresentation row)

@@ -4,7 +4,6 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Event;
-using Akka.Persistence;
 using Akka.Serialization;
 
 namespace Akka.Consensus.Journal.Plugin;
@@ -14,19 +13,24 @@ namespace Akka.Consensus.Journal.Plugin;
 /// After a failed save, Akka deletes the snapshot with that sequence number. So every save has a new number, and a learner relies only on
 /// a snapshot whose save has succeeded.
 /// </remarks>
-/// <param name="thread">Talks to the plugin.</param>
-/// <param name="prefix">Precedes each persistence id in the plugin, which other voters may share.</param>
+/// <param name="snapshots">The plugin.</param>
 /// <param name="system">Has the serializer of the snapshots.</param>
 /// <param name="format">The form of new payloads.</param>
 /// <param name="upgrade">Changes that form to plain bytes.</param>
-internal sealed class PluginSnapshotTable(
-    PluginThread thread, string prefix, ExtendedActorSystem system, PluginFormat format, Action upgrade) : ISnapshotTable
+internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSystem system, PluginFormat format, Action upgrade)
+    : ISnapshotTable
 {
     // The highest sequence number that this process has seen or used.
     private long _number;
 
     /// <inheritdoc />
-    public StoreThread Thread => thread;
+    public StoreThread Thread => snapshots.Thread;
+
+    /// <summary>Precedes each persistence id.</summary>
+    protected virtual string Prefix => "";
+
+    /// <summary>The clock keeps a number above those that an earlier process used for a failed save, or for an unreadable one.</summary>
+    protected virtual long LowestNumber => DateTime.UtcNow.Ticks;
 
     private SerializerWithStringManifest Serializer =>
         (SerializerWithStringManifest)system.Serialization.FindSerializerForType(typeof(Snapshot));
@@ -34,14 +38,14 @@ internal sealed class PluginSnapshotTable(
     /// <inheritdoc />
     public Snapshot? Load(string persistenceId, ILoggingAdapter log)
     {
+        var stream = Prefix + persistenceId;
         byte[] stored, content;
         try
         {
-            if (Latest(persistenceId) is not { } latest)
+            if (snapshots.Latest(stream) is not { } latest || !Adopt(latest.Metadata.SequenceNr))
                 return null;
-            _number = Math.Max(_number, latest.Metadata.SequenceNr);
             stored = PluginFormat.BytesOf(latest.Snapshot);
-            content = PieceRange.Parse(stored)?.Read(number => Piece(persistenceId, number)) ?? stored;
+            content = PieceRange.Parse(stored)?.Read(number => Piece(stream, number)) ?? stored;
         }
         catch (IOException failure) when (JournalFailures.FindDamage(failure, PluginChecks.IsDamage) is { } damage)
         {
@@ -52,7 +56,7 @@ internal sealed class PluginSnapshotTable(
             return null;
 
         // Its save may have been reported as failed, and Akka's deletion may still be on its way.
-        Store(persistenceId, stored, log);
+        Store(stream, stored, log);
         return snapshot;
     }
 
@@ -62,17 +66,22 @@ internal sealed class PluginSnapshotTable(
         // A group's format is never lowered, and release 0.3 does not start in a group of the fourth.
         if (!format.IsPlain && MembershipCodec.Read(new StateReader(((Snapshot)snapshot).State.Head))?.Level >= Versions.Fourth)
             upgrade();
-        var content = Serializer.ToBinary(snapshot);
-        Store(persistenceId, format.NeedsPieces(content) ? WritePieces(persistenceId, content) : content, log);
+        var (stream, content) = (Prefix + persistenceId, Serializer.ToBinary(snapshot));
+        Store(stream, format.NeedsPieces(content) ? WritePieces(stream, content) : content, log);
     }
 
-    /// <summary>The plugin's latest snapshot, not yet parsed; null if there is none.</summary>
-    public SelectedSnapshot? Latest(string persistenceId, long upTo = long.MaxValue)
+    /// <summary>Whether a stored snapshot is this node's. If so, its later ones get higher numbers.</summary>
+    protected virtual bool Adopt(long number)
     {
-        var answer = Ask(new LoadSnapshot(prefix + persistenceId, SnapshotSelectionCriteria.Latest, upTo));
-        return answer is LoadSnapshotFailed failed
-            ? throw new IOException(failed.Cause.Message, failed.Cause)
-            : ((LoadSnapshotResult)answer).Snapshot;
+        _number = Math.Max(_number, number);
+        return true;
+    }
+
+    /// <summary>Stores a snapshot, and deletes the older ones.</summary>
+    protected virtual void Replace(string stream, byte[] stored, ILoggingAdapter log)
+    {
+        snapshots.Write(stream, NextNumber(), format.PayloadOf(stored));
+        DeleteBelow(stream, _number, log);
     }
 
     private static Snapshot? Skip(Exception damage, ILoggingAdapter log)
@@ -94,52 +103,44 @@ internal sealed class PluginSnapshotTable(
         }
     }
 
-    private byte[]? Piece(string persistenceId, long number) =>
-        Latest(PieceRange.IdOf(persistenceId), number) is { } found && found.Metadata.SequenceNr == number
+    private byte[]? Piece(string stream, long number) =>
+        snapshots.Latest(PieceRange.IdOf(stream), number) is { } found && found.Metadata.SequenceNr == number
             ? found.Snapshot as byte[]
             : null;
 
-    private byte[] WritePieces(string persistenceId, byte[] content)
+    private byte[] WritePieces(string stream, byte[] content)
     {
-        var (pieces, first) = (PieceRange.IdOf(persistenceId), NextNumber());
+        var (pieces, first) = (PieceRange.IdOf(stream), NextNumber());
         try
         {
-            return PieceRange.Write(content, first, (number, piece) => Write(pieces, number, piece));
+            return PieceRange.Write(content, first, (number, piece) => snapshots.Write(pieces, _number = number, piece));
         }
         catch (IOException)
         {
             // Nothing refers to these pieces, and each attempt would add more to a database that may be full.
             for (var number = first; number < _number; number++)
-                Ask(new DeleteSnapshot(new SnapshotMetadata(prefix + pieces, number, DateTime.MinValue)));
+                snapshots.TryDelete(pieces, number);
             throw;
         }
     }
 
-    private void Store(string persistenceId, byte[] stored, ILoggingAdapter log)
+    private void Store(string stream, byte[] stored, ILoggingAdapter log)
     {
-        Write(persistenceId, NextNumber(), format.PayloadOf(stored));
-        if (TryDeleteBelow(persistenceId, _number, log))
-            TryDeleteBelow(PieceRange.IdOf(persistenceId), PieceRange.Parse(stored)?.First ?? _number, log);
+        Replace(stream, stored, log);
+        DeleteBelow(PieceRange.IdOf(stream), PieceRange.Parse(stored)?.First ?? NextNumber(), log);
     }
 
-    // The clock keeps the number above those that an earlier process used for a failed save, or for a snapshot that is now unreadable.
-    private long NextNumber() => Math.Max(_number + 1, DateTime.UtcNow.Ticks);
+    private long NextNumber() => _number = Math.Max(_number + 1, LowestNumber);
 
-    private void Write(string persistenceId, long number, object payload)
+    private void DeleteBelow(string stream, long number, ILoggingAdapter log)
     {
-        _number = number;
-        var saved = Ask(new SaveSnapshot(new SnapshotMetadata(prefix + persistenceId, number, DateTime.UtcNow), payload));
-        if (saved is not SaveSnapshotSuccess)
-            throw new IOException((saved as SaveSnapshotFailure)?.Cause.Message);
+        try
+        {
+            snapshots.DeleteBelow(stream, number);
+        }
+        catch (IOException failure)
+        {
+            log.Warning("Older snapshots could not be deleted, and remain until the next snapshot: {0}", failure.Message);
+        }
     }
-
-    private bool TryDeleteBelow(string persistenceId, long number, ILoggingAdapter log)
-    {
-        var answer = Ask(new DeleteSnapshots(prefix + persistenceId, new SnapshotSelectionCriteria(number - 1)));
-        if (answer is DeleteSnapshotsFailure failed)
-            log.Warning("Older snapshots could not be deleted, and remain until the next snapshot: {0}", failed.Cause.Message);
-        return answer is DeleteSnapshotsSuccess;
-    }
-
-    private object Ask(object request) => thread.Ask(_ => request, _ => true)[0];
 }

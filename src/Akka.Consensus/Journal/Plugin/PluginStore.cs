@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Configuration;
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.LogFile;
 using Akka.Consensus.Journal.Sqlite;
 
@@ -18,20 +20,37 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
 
     private readonly JournalDirectory _directory;
     private readonly PluginOwner _owner;
+    private readonly PluginRows _rows;
+    private readonly PluginSnapshots _latest;
     private readonly PluginJournalTable _journal;
     private readonly PluginSnapshotTable _snapshots;
 
     private PluginStore(ExtendedActorSystem system, JournalSettings settings, JournalDirectory directory, HighWaterMark mark)
     {
         (_directory, Name, Mark) = (directory, settings.JournalPluginId, mark);
-        var plugins = Persistence.Persistence.Instance.Apply(system);
-        var (journal, snapshots) = (plugins.JournalFor(settings.JournalPluginId), plugins.SnapshotStoreFor(settings.SnapshotPluginId));
-        var prefix = $"akka-consensus/{settings.Voter}/";
-        var (events, format) = (new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, journal), prefix), new PluginFormat());
+        var (plugins, config, own) = (Persistence.Persistence.Instance.Apply(system), system.Settings.Config, PluginSections.Own);
+        system.Settings.InjectTopLevelFallback(Copy(settings.JournalPluginId, own.JournalId)
+            .WithFallback(Copy(settings.SnapshotPluginId, own.SnapshotsId)));
+        var prefix = $"{PluginDatabase.Prefix}{settings.Voter}/";
+        var events = new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)), prefix);
+        _latest = new PluginSnapshots(
+            new PluginThread(ISnapshotTable.ThreadName, system, plugins.SnapshotStoreFor(own.SnapshotsId)), prefix);
+        var (format, check) = (new PluginFormat(), new RowCheck());
+        var runner = new StatementRunner(events, _latest, format) { Changed = StopIfRowsAreLost };
         _owner = new PluginOwner(events, format, directory.Path);
-        _journal = new PluginJournalTable(events, format);
-        _snapshots = new PluginSnapshotTable(
-            new PluginThread(ISnapshotTable.ThreadName, system, snapshots), prefix, system, format, _owner.Upgrade);
+        _rows = new PluginRows(events, runner, new DatabaseJournal(check, holder: null), check);
+        _journal = new PluginJournalTable(_rows, format);
+        _snapshots = new PluginSnapshotTable(_latest, system, format, _owner.Upgrade);
+
+        // The application may never start its own instances, and then nothing else would create the tables.
+        Config Copy(string from, string to) =>
+            PluginSections.Copy(config.GetConfig(from), to, $"auto-initialize = {config.GetString($"{from}.auto-initialize", "on")}");
+
+        void StopIfRowsAreLost()
+        {
+            if (check.Loss is { } loss)
+                Hold.Lose(JournalFailures.Damaged(Name, loss.TrimEnd('.')));
+        }
     }
 
     /// <inheritdoc />
@@ -45,6 +64,9 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
 
     /// <inheritdoc />
     public string? Notice => null;
+
+    /// <inheritdoc />
+    public string? Problem => _rows.Problem;
 
     /// <inheritdoc />
     public JournalHold Hold => _directory.Hold;
@@ -65,7 +87,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
             store = new PluginStore(system, settings, directory, mark);
 
             // A snapshot store that does not work would otherwise only make the learner restart forever.
-            store._snapshots.Latest(PluginOwner.Id);
+            store._latest.Latest(PluginOwner.Id);
             store._owner.Claim(store.Name, settings.Voter, mark);
             return store;
         }
@@ -97,6 +119,9 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     }
 
     /// <inheritdoc />
+    public void ReportRetries(Action<string> report) => _rows.Retrying = report;
+
+    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => _journal;
 
     /// <inheritdoc />
@@ -117,13 +142,10 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     {
         // Adds the defaults of Akka.Persistence to the configuration.
         Persistence.Persistence.Instance.Apply(system);
-        var config = system.Settings.Config;
-        var (journal, snapshots) = (IdOf(settings.JournalPluginId, "journal"), IdOf(settings.SnapshotPluginId, "snapshot-store"));
-        PluginChecks.Require(config, journal, "Akka.Persistence.Sql.Journal.SqlWriteJournal", "journal-plugin-id");
-        PluginChecks.Require(config, snapshots, "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore", "snapshot-plugin-id");
+        var (journal, snapshots) = PluginSections.Of(system.Settings.Config, settings);
+        PluginChecks.Require(system.Settings.Config, journal, PluginSections.JournalClass, "journal-plugin-id");
+        PluginChecks.Require(system.Settings.Config, snapshots, PluginSections.SnapshotsClass, "snapshot-plugin-id");
         return settings with { JournalPluginId = journal, SnapshotPluginId = snapshots };
-
-        string IdOf(string given, string kind) => given.Length > 0 ? given : config.GetString($"akka.persistence.{kind}.plugin", "");
     }
 
     private static void RefuseOtherJournal(string directory)

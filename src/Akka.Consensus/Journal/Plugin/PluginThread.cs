@@ -28,6 +28,9 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
             : throw new TimeoutException($"The persistence plugin {plugin.Path.Name} did not respond.");
     }
 
+    /// <returns>False if the thread is closed in the meantime.</returns>
+    public bool TrySleep(TimeSpan length) => !_closing.Task.Wait(length);
+
     /// <summary>The plugin has stopped with its ActorSystem, so a pending request gets no answer.</summary>
     public override void Close()
     {

@@ -1,0 +1,78 @@
+using Akka.Actor;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal.Seats;
+using Akka.Event;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Actors;
+
+/// <summary>Connects a node to its seat: reports its state, takes its peers from the table, and logs what it waits for.</summary>
+internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, SeatKeeper keeper) : ISeatNode
+{
+    private static readonly TimeSpan FailurePatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
+
+    private readonly ILoggingAdapter _log = system.ConsensusLog("seat");
+    private readonly Episode _failure = new();
+    private Dictionary<NodeId, NodeAddress> _peers = [];
+    private TimeSpan? _progressAt;
+
+    public NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
+    {
+        Leads = consensus.View.Leads,
+        LacksQuorum = Peers.Identity.Membership.IsKnown ? consensus.View.LacksQuorum : Peers.StandByFor is not [_, ..],
+        IsStopping = consensus.View.IsStopping || consensus.Failed.IsCompleted,
+    };
+
+    private Peers Peers => consensus.Peers;
+
+    public void Stepped()
+    {
+        var (seats, failure, wait) = keeper.Read(holder => (holder.Peers.ToList(), holder.Failure, holder.DescribeWait()));
+        Meet(seats);
+        var wasFailing = _failure.IsReported;
+        if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))
+        {
+            _log.Warning("The database cannot be used, so no lock is granted. Held locks last for up to {0:0} s. {1}",
+                consensus.Settings.Seats!.Validity.TotalSeconds, failure);
+        }
+        else if (wasFailing && failure is null)
+        {
+            _log.Info("The database can be used again.");
+        }
+
+        if (wait is null)
+        {
+            _progressAt = null;
+        }
+        else if (failure is null && !(Clock.Now - _progressAt < ProgressInterval))
+        {
+            _progressAt = Clock.Now;
+            _log.Warning("{0}", wait);
+        }
+    }
+
+    private void Meet(List<Seat> seats)
+    {
+        var peers = new Dictionary<NodeId, NodeAddress>();
+        foreach (var seat in seats)
+        {
+            if (!NodeAddress.TryParse(seat.Address, out var address) || !address.HasGlobalScope)
+                continue;
+            peers[seat.Id] = address;
+            Peers.Routes.Gates.Contacts!.Add(address);
+
+            // A seat's former holder may still be a member of the cluster, so the table decides where its node runs.
+            if (_peers.GetValueOrDefault(seat.Id) == address)
+                continue;
+            Peers.AddJoined(seat.Id);
+            Peers.Add(seat.Id, address);
+        }
+
+        _peers = peers;
+        Peers.Discovery.Found = new FoundPeers([.. peers.Values], Search.Complete);
+    }
+}

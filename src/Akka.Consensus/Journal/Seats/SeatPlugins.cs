@@ -1,0 +1,139 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Consensus.Journal.Plugin;
+using Akka.Event;
+
+namespace Akka.Consensus.Journal.Seats;
+
+/// <summary>
+/// A seat's own instances of the application's plugins. They have a small ActorSystem, because the seat is chosen before the application's
+/// exists, and released after it has ended. Thread-safe.
+/// </summary>
+internal sealed class SeatPlugins : IDisposable
+{
+    private const string Local = """
+        akka {
+          loglevel = OFF
+          stdout-loglevel = OFF
+          scheduler.tick-duration = 100ms
+          coordinated-shutdown { run-by-clr-shutdown-hook = off, run-by-actor-system-terminate = off }
+        }
+        """;
+
+    private static readonly PluginSections Initializers = new("akka.consensus-plugins.new-journal", "akka.consensus-plugins.new-snapshots");
+
+    // These may name classes, dispatchers or serializers that only the application's ActorSystem has.
+    private static readonly string[] OfApplication =
+    [
+        "event-adapters", "event-adapter-bindings", "serializer", "plugin-dispatcher", "replay-dispatcher", "materializer-dispatcher",
+        "stream-dispatcher", "mailbox", "supervisor-strategy",
+    ];
+
+    private readonly ExtendedActorSystem _system;
+    private readonly Config _journal;
+    private readonly Config _snapshots;
+    private readonly ActorSystemSetup _setup;
+    private readonly string _prefix;
+
+    /// <exception cref="ConsensusConfigurationException">The application has no plugins of Akka.Persistence.Sql.</exception>
+    public SeatPlugins(Config config, ActorSystemSetup setup, JournalSettings settings, string group)
+    {
+        var ids = PluginSections.Of(config, settings);
+        _journal = SectionOf(config, ids.JournalId, PluginSections.JournalClass, "journal-plugin-id");
+        _snapshots = SectionOf(config, ids.SnapshotsId, PluginSections.SnapshotsClass, "snapshot-plugin-id");
+        (Name, _setup, _prefix) = (ids.JournalId, setup, $"{PluginDatabase.Prefix}{group}/");
+        Database = PluginDatabase.Of(_journal, setup);
+        _system = (ExtendedActorSystem)ActorSystem.Create("consensus-seat", setup.And(BootstrapSetup.Create().WithConfig(Local)));
+    }
+
+    /// <summary>The id of the application's journal plugin.</summary>
+    public string Name { get; }
+
+    /// <summary>The journal's database.</summary>
+    public PluginDatabase Database { get; }
+
+    private Persistence.PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
+
+    /// <summary>Checks the databases, and creates their tables if the application's plugins would. Call it until it succeeds.</summary>
+    /// <exception cref="IOException">A database cannot be reached.</exception>
+    /// <exception cref="TimeoutException">A plugin does not respond.</exception>
+    /// <exception cref="JournalException">A database could lose a vote.</exception>
+    public void Prepare()
+    {
+        var snapshots = PluginDatabase.Of(_snapshots, _setup);
+        Database.RequireDurable();
+        snapshots.RequireDurable();
+        Add(_journal, Database, PluginSections.Own.JournalId, Initializers.JournalId);
+        Add(_snapshots, snapshots, PluginSections.Own.SnapshotsId, Initializers.SnapshotsId);
+        EnsureTable(_journal, Database.RequireUniqueIndex,
+            () => Use(Plugins.JournalFor(Initializers.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#")));
+        EnsureTable(_snapshots, () => ReadSnapshot(PluginSections.Own.SnapshotsId), () => ReadSnapshot(Initializers.SnapshotsId));
+    }
+
+    /// <summary>Starts a thread that uses the journal plugin. Close it before this is disposed.</summary>
+    public PluginEvents OpenEvents(string thread) =>
+        new(new PluginThread(thread, _system, Plugins.JournalFor(PluginSections.Own.JournalId)), _prefix);
+
+    /// <summary>The same for the snapshot plugin.</summary>
+    public PluginSnapshots OpenSnapshots() =>
+        new(new PluginThread(ISnapshotTable.ThreadName, _system, Plugins.SnapshotStoreFor(PluginSections.Own.SnapshotsId)), _prefix);
+
+    /// <summary>Writes to the standard output, as Akka does before an application's loggers run.</summary>
+    public void Warn(string line) => _system.Settings.StdoutLogger.Tell(new Warning("akka.consensus", typeof(Consensus), line));
+
+    public void Dispose() => _ = _system.Terminate();
+
+    private static Config SectionOf(Config config, string id, string type, string key)
+    {
+        if (id.Length > 0 && config.GetString($"{id}.class", "").Split(',')[0].Trim() == type)
+            return config.GetConfig(id);
+        throw new ConsensusConfigurationException("akka.consensus.in-database needs the journal and the snapshot store of "
+            + $"Akka.Persistence.Sql, but {(id.Length > 0 ? $"'{id}' is not a {type}" : "one of them is not configured")}. Call "
+            + $"WithSqlPersistence before WithConsensus, or name the plugin in akka.consensus.journal.{key}.");
+    }
+
+    /// <summary>Initializing locks the application's whole table on PostgreSQL, so it is done only if something is missing.</summary>
+    private static void EnsureTable(Config section, Action require, Action initialize)
+    {
+        try
+        {
+            require();
+        }
+        catch (Exception missing) when (missing is JournalException or IOException && section.GetBoolean("auto-initialize", true))
+        {
+            initialize();
+            require();
+        }
+    }
+
+    private void Add(Config section, PluginDatabase database, string id, string initializer)
+    {
+        if (_system.Settings.Config.HasPath(id))
+            return;
+
+        // A hold must not rest on an uncommitted row. SQLite never shows one without a shared cache, and then takes no write lock.
+        var connection = database.VoterConnectionString();
+        var isPrivateSqlite = section.GetString("provider-name", "") == "SQLite.MS"
+            && connection?.Contains("shared", StringComparison.OrdinalIgnoreCase) == false;
+        var changes = $"read-isolation-level = {(isPrivateSqlite ? "read-uncommitted" : "read-committed")}\n"
+            + (connection is null ? "" : $"connection-string = {SettingValues.Quoted(connection)}\n");
+        _system.Settings.InjectTopLevelFallback(PluginSections.Copy(section, id, changes, OfApplication)
+            .WithFallback(PluginSections.Copy(section, initializer, $"{changes}auto-initialize = on", OfApplication)));
+    }
+
+    private void ReadSnapshot(string id) => Use(Plugins.SnapshotStoreFor(id), thread => new PluginSnapshots(thread, _prefix).Latest("#"));
+
+    private void Use(IActorRef plugin, Action<PluginThread> ask)
+    {
+        var thread = new PluginThread("akka.consensus.seat-check", _system, plugin);
+        try
+        {
+            ask(thread);
+        }
+        finally
+        {
+            thread.Close();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal.Plugin;
+using Akka.Event;
+
+namespace Akka.Consensus.Journal.Seats;
+
+/// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="SeatKeeper.Taken"/> (rule 2).</summary>
+internal sealed class SeatStore : IJournalStore, IJournalRows
+{
+    // The seats that this process has chosen, until their ActorSystems open them. A configuration can carry only the id.
+    private static readonly ConcurrentDictionary<NodeId, SeatKeeper> Unopened = new();
+
+    private readonly Seat _seat;
+    private readonly PluginRows _rows;
+    private readonly StatementRunner _runner;
+
+    // A host that fails before its ActorSystem starts must not make its successor wait.
+    static SeatStore()
+    {
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => ReleaseUnopened();
+        AppDomain.CurrentDomain.UnhandledException += (_, _) => ReleaseUnopened();
+    }
+
+    private SeatStore(SeatKeeper keeper)
+    {
+        (Keeper, _seat) = (keeper, keeper.Chosen.Result);
+        var events = keeper.Plugins.OpenEvents(IJournalTable.ThreadName);
+        _runner = keeper.RunnerFor(events);
+        _rows = new PluginRows(events, _runner, keeper.Journal, keeper.Rows) { Prefix = _seat.Prefix, Base = _seat.RowBase };
+    }
+
+    public SeatKeeper Keeper { get; }
+
+    /// <inheritdoc />
+    public string Name => $"{_seat.Name} in {Keeper.Plugins.Name}";
+
+    /// <summary>Only in memory. A file would refuse a restored database, and would miss what other hosts have written.</summary>
+    public HighWaterMark Mark { get; } = HighWaterMark.InMemory();
+
+    /// <inheritdoc />
+    public IJournalRows Rows => this;
+
+    /// <inheritdoc />
+    public string? Notice => null;
+
+    /// <inheritdoc />
+    public string? Problem => _rows.Problem ?? Keeper.Problem;
+
+    /// <inheritdoc />
+    public JournalHold Hold => Keeper.Hold;
+
+    /// <summary>Keeps a chosen seat for the ActorSystem that will have its id.</summary>
+    public static void Offer(SeatKeeper keeper) => Unopened[keeper.Chosen.Result.Id] = keeper;
+
+    public static bool IsOffered(NodeId id) => Unopened.ContainsKey(id);
+
+    /// <exception cref="ConsensusConfigurationException">This process has not chosen a seat with that id.</exception>
+    public static SeatStore Open(NodeId id) => Unopened.TryRemove(id, out var keeper)
+        ? new SeatStore(keeper)
+        : throw new ConsensusConfigurationException("akka.consensus.in-database is on, so the node's id comes from the database. Create "
+            + "each ActorSystem with a new result of Consensus.Identify(config), or call WithConsensus after that setting is added.");
+
+    /// <summary>Deletes what the seat's former id has left. A failure is harmless: the roles' own deletions cover it.</summary>
+    /// <param name="persistenceIds">The ids of all roles.</param>
+    /// <param name="log">Gets a failure.</param>
+    public void DeleteFormer(IEnumerable<string> persistenceIds, ILoggingAdapter log)
+    {
+        try
+        {
+            foreach (var id in persistenceIds.SelectMany(id => (string[])[id, PieceRange.IdOf(id)]))
+            {
+                _rows.Delete(id, upTo: 0);
+                Keeper.Snapshots.DeleteBelow(_seat.Prefix + id, _seat.SnapshotBase);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            log.Info("The rows of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
+        }
+    }
+
+    /// <inheritdoc />
+    public void ReportRetries(Action<string> report) => _rows.Retrying = report;
+
+    /// <inheritdoc />
+    public IJournalTable OpenTable(ExtendedActorSystem system) => new PluginJournalTable(_rows, new PluginFormat { IsPlain = true });
+
+    /// <inheritdoc />
+    public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SeatSnapshotTable(Keeper, _seat, _runner, system);
+
+    /// <inheritdoc />
+    public bool IsDamage(Exception failure) => PluginChecks.IsDamage(failure);
+
+    /// <inheritdoc />
+    public void Dispose()
+    {
+        Keeper.Release();
+        Mark.Dispose();
+    }
+
+    private static void ReleaseUnopened()
+    {
+        foreach (var id in Unopened.Keys)
+        {
+            if (Unopened.TryRemove(id, out var keeper))
+                keeper.Release();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using Akka.Actor;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Seats;
+
+namespace Akka.Consensus;
+
+/// <summary>What happens between the take of a seat and the start of its roles.</summary>
+internal static class SeatOpening
+{
+    /// <param name="system">The node's ActorSystem.</param>
+    /// <param name="settings">Its settings.</param>
+    /// <param name="store">Its seat.</param>
+    /// <param name="roles">The persistence ids of its roles.</param>
+    /// <exception cref="JournalException">The backup cannot be used.</exception>
+    public static async Task RunAsync(ActorSystem system, ConsensusSettings settings, SeatStore store, IReadOnlyList<string> roles)
+    {
+        var (keeper, log) = (store.Keeper, system.ConsensusLog("seat"));
+        var seat = await keeper.Taken.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        log.Info("This process holds the seat {0}, as the node {1}.", seat.Name, seat.Id);
+        CreateFolder(settings.DataDirectory);
+        if (seat.Generation > 0 && seat.CreatedIn == seat.TakenIn)
+            store.DeleteFormer(roles, log);
+        if (settings.RestoreFrom.Length == 0)
+            return;
+        if (keeper.Read(holder => holder.IsFounder))
+            await RestoreAsync(system, settings).ConfigureAwait(false);
+        else if (keeper.Read(holder => holder.View.Table.Revision is > 0 and < Core.Administration.NewEpoch.RevisionsPerEpoch))
+            log.Warning("akka.consensus.seats.restore-from is ignored, because the group exists. Use another akka.consensus.group.");
+    }
+
+    /// <summary>The folder has only hints, so a read-only file system is no fault.</summary>
+    private static void CreateFolder(string path)
+    {
+        try
+        {
+            Files.PrivateAccess.CreateFolder(path);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+        }
+    }
+
+    /// <summary>The application restores the backup itself, because only it has the database's driver and settings.</summary>
+    private static async Task RestoreAsync(ActorSystem system, ConsensusSettings settings)
+    {
+        try
+        {
+            var node = new OfflineNode(system, settings);
+
+            // An earlier holder of the seat may have completed the restore.
+            if ((await node.ReadAsync().ConfigureAwait(false)).Acceptor.Admission.Genesis is not null)
+                return;
+            var backup = BackupFile.Read(settings.RestoreFrom);
+            await node.RestoreAsync(backup, Math.Min(backup.Membership.Epoch + 1, Core.Members.BeginEpoch.Max)).ConfigureAwait(false);
+            system.ConsensusLog().Info("The group was restored from {0}. Remove akka.consensus.seats.restore-from.", settings.RestoreFrom);
+        }
+        catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            throw new JournalException($"The backup in akka.consensus.seats.restore-from cannot be restored. {failure.Message}", failure);
+        }
+    }
+}

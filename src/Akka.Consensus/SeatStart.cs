@@ -1,0 +1,124 @@
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Journal.Seats;
+
+namespace Akka.Consensus;
+
+/// <summary>Chooses this process's seat before its ActorSystem exists, because the node's id is one of its cluster roles.</summary>
+internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(15);
+
+    private readonly TimeSpan _begunAt = Clock.Now;
+    private TimeSpan _reportAt = Clock.Now + ReportInterval;
+
+    // A database may start together with its application. After that, the supervisor's restart makes the fault more visible.
+    private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.Seats!.TakeoverWait.TotalSeconds));
+
+    /// <summary>Blocks until the id is known, usually for a second or two.</summary>
+    /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
+    /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
+    /// <returns>The node's name, id and data directory.</returns>
+    /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
+    /// <exception cref="JournalException">The database cannot be reached, or could lose a vote.</exception>
+    public static Config Choose(Config config, ActorSystemSetup setup)
+    {
+        var settings = ConsensusSettings.Create(config);
+        if (SeatStore.IsOffered(settings.NodeId))
+            return Config.Empty;
+        if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
+        {
+            throw new ConsensusConfigurationException(
+                "akka.consensus.in-database gives each node its name and id. Remove akka.consensus.name and node-id.");
+        }
+
+        var keeper = new SeatStart(settings, new SeatPlugins(config, setup, settings.Journal, settings.Group)).Run();
+        SeatStore.Offer(keeper);
+        var seat = keeper.Chosen.Result;
+        return ConfigurationFactory.ParseString($$"""
+            akka.consensus {
+              name = {{SettingValues.Quoted(seat.Name)}}
+              node-id = {{SettingValues.Quoted(seat.Id.Value)}}
+              data-dir = {{SettingValues.Quoted(Path.Combine(keeper.Folder, seat.Name))}}
+            }
+            """);
+    }
+
+    private SeatKeeper Run()
+    {
+        SeatKeeper? keeper = null;
+        try
+        {
+            while (TryPrepare() is { } problem)
+            {
+                Report(problem);
+                Thread.Sleep(RetryInterval);
+            }
+
+            Role[] holders = [Role.Coordinator, Role.CommitAcceptor];
+            var times = settings.Seats! with
+            {
+                TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
+            };
+            keeper = new SeatKeeper(plugins, times, settings.DataDirectory, settings.Group);
+            while (Task.WaitAny([keeper.Chosen, keeper.Hold.Taken], RetryInterval) is not 0 and var ended)
+                Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Taken.Result);
+            return keeper;
+        }
+        catch
+        {
+            if (keeper is null)
+                plugins.Dispose();
+            keeper?.Release();
+            throw;
+        }
+    }
+
+    private string? TryPrepare()
+    {
+        try
+        {
+            plugins.Prepare();
+            if (settings.RestoreFrom.Length == 0)
+                RefuseSecondGroup();
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            return failure.Message;
+        }
+    }
+
+    /// <summary>A new group would silently lack the state of the one that this application has had.</summary>
+    private void RefuseSecondGroup()
+    {
+        var prefix = $"{PluginDatabase.Prefix}{settings.Group}/";
+        var ids = plugins.Database.FindIds(prefix);
+        if (ids.Contains(prefix + SeatTable.Stream))
+            return;
+        var found = File.Exists(Path.Combine(settings.DataDirectory, HighWaterMark.FileName))
+            ? $"The data directory '{Path.GetFullPath(settings.DataDirectory)}' has the journal of a node"
+            : ids.Count > 0 ? $"The database has rows of the group '{settings.Group}'" : null;
+        if (found is not null)
+        {
+            throw new JournalException($"{found} without seats. To move that group in, take a backup, stop all its nodes, and set "
+                + "akka.consensus.seats.restore-from. To begin an empty group, use another data directory and akka.consensus.group.");
+        }
+    }
+
+    private void Report(string? problem)
+    {
+        if (Clock.Now - _begunAt > Limit)
+            throw new JournalException($"This process has found no seat in {Limit.TotalSeconds:0} s. {problem}");
+        if (Clock.Now < _reportAt)
+            return;
+        _reportAt = Clock.Now + ReportInterval;
+        plugins.Warn($"This process has no seat yet, and keeps trying for {(Limit - (Clock.Now - _begunAt)).TotalSeconds:0} s. {problem}");
+    }
+}
