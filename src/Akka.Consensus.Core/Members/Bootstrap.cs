@@ -53,6 +53,9 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     /// <summary>False if an operator has forbidden this node to bootstrap a group.</summary>
     public bool IsAllowed { get; init; } = true;
 
+    /// <summary>Whether the node's database shows that a group has existed. That forbids a bootstrap too.</summary>
+    public bool HasFormerJournal { get; init; }
+
     /// <summary>The names of the nodes that may be first voters; empty for all.</summary>
     public ImmutableArray<string> Names { get; init; } = [];
 
@@ -62,7 +65,7 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     /// <summary>Whether a group is known to exist.</summary>
     protected virtual bool HasMetMember => _hasMetMember;
 
-    private bool AwaitsGroup => voters == 0 || !IsAllowed || HasMetMember;
+    private bool AwaitsGroup => voters == 0 || !IsAllowed || HasFormerJournal || HasMetMember;
 
     private TimeSpan SettleTime => (Search == Search.Complete ? TimeoutsToSettle : TimeoutsForSilentAddresses) * timeout;
 
@@ -186,10 +189,17 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
         if (HasMetMember)
             return WaitsToBeAdded;
 
+        if (HasFormerJournal)
+        {
+            return "No member of a group is reachable, but this node's database contains the journal of one. That forbids a bootstrap, "
+                + "because a second group would repeat fencing tokens. Start the group's nodes with their data directories, or restore a "
+                + "backup. To discard the group instead, see 'Begin again' in the manual's page Storage.";
+        }
+
         if (!IsAllowed)
         {
             return "No member of a group is reachable, and akka.consensus.join (--join) forbids this node to bootstrap one. For a first "
-                + "installation, turn that setting off. A former journal in the node's PostgreSQL database has the same effect.";
+                + "installation, turn that setting off.";
         }
 
         if (Search == Search.NotBegun)

@@ -67,7 +67,8 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             ? new SeatBootstrap(self, voters, _limits.ElectionTimeout, IsFounder)
             : new Bootstrap(self, voters, _limits.ElectionTimeout)
             {
-                IsAllowed = !settings.Join && !HasFormerJournal,
+                IsAllowed = !settings.Join,
+                HasFormerJournal = HasFormerJournal,
                 Names = settings.BootstrapNodes,
             };
         if (HasStoodBy)

@@ -29,8 +29,8 @@ internal interface IJournalStore : IDisposable
     string? Notice { get; }
 
     /// <summary>
-    /// Whether the store has found the journal of another id of this node. Then the node must not bootstrap a group: if all nodes have lost
-    /// only their data directories, a new group would issue the old one's tokens again.
+    /// Whether the store has found a journal of an existing group, beside this node's own. Then the node must not bootstrap a group: if
+    /// all nodes have lost only their data directories, a new group would issue the old one's tokens again.
     /// </summary>
     bool HasFormerJournal => false;
 

@@ -24,6 +24,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     private readonly PluginSnapshots _latest;
     private readonly PluginJournalTable _journal;
     private readonly PluginSnapshotTable _snapshots;
+    private PluginGroup? _group;
 
     private PluginStore(ExtendedActorSystem system, JournalSettings settings, JournalDirectory directory, HighWaterMark mark)
     {
@@ -63,7 +64,10 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     public IJournalRows Rows => this;
 
     /// <inheritdoc />
-    public string? Notice => null;
+    public string? Notice => _group?.Notice;
+
+    /// <inheritdoc />
+    public bool HasFormerJournal => _group is { HasExisted: true };
 
     /// <inheritdoc />
     public string? Problem => _rows.Problem;
@@ -88,6 +92,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
 
             // A snapshot store that does not work would otherwise only make the learner restart forever.
             store._latest.Latest(PluginOwner.Id);
+            store._group = PluginGroup.Find(system.Settings, settings.JournalPluginId);
             store._owner.Claim(store.Name, settings.Voter, mark);
             return store;
         }
