@@ -29,8 +29,8 @@ builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .WithRemoting(builder.Configuration.GetSection("Remote").Get<RemoteOptions>()!)
     .WithClustering(builder.Configuration.GetSection("Cluster").Get<ClusterOptions>())
-    .WithConsensus(builder.Configuration.GetSection("Consensus"))
     .WithSqliteJournal(database)
+    .WithConsensus(builder.Configuration.GetSection("Consensus"))
     .WithShop());
 builder.Services.AddShop(await Stock.OpenAsync(database));
 

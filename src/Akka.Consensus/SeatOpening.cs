@@ -19,6 +19,8 @@ internal static class SeatOpening
         var seat = await keeper.Taken.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         log.Info("This process holds the seat {0}, as the node {1}.", seat.Name, seat.Id);
         CreateFolder(settings.DataDirectory);
+        if (keeper.Plugins.Risk is { } risk)
+            log.Warning("{0}", risk);
         if (seat.Generation > 0 && seat.CreatedIn == seat.TakenIn)
             store.DeleteFormer(roles, log);
         if (settings.RestoreFrom.Length == 0)

@@ -98,13 +98,11 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
     /// <summary>A new group would silently lack the state of the one that this application has had.</summary>
     private void RefuseSecondGroup()
     {
-        var prefix = $"{PluginDatabase.Prefix}{settings.Group}/";
-        var ids = plugins.Database.FindIds(prefix);
-        if (ids.Contains(prefix + SeatTable.Stream))
+        if (plugins.Database.HasRows($"{PluginDatabase.Prefix}{settings.Group}/{SeatTable.Stream}"))
             return;
         var found = File.Exists(Path.Combine(settings.DataDirectory, HighWaterMark.FileName))
             ? $"The data directory '{Path.GetFullPath(settings.DataDirectory)}' has the journal of a node"
-            : ids.Count > 0 ? $"The database has rows of the group '{settings.Group}'" : null;
+            : PluginGroup.Exists(plugins.Database, settings.Group) ? $"The database has the group '{settings.Group}'" : null;
         if (found is not null)
         {
             throw new JournalException($"{found} without seats. To move that group in, take a backup, stop all its nodes, and set "

@@ -25,6 +25,13 @@ if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind, 
     return ExitCodes.Success;
 }
 
+if (args is [DatabaseLocks.Kind, var store, var number, var first, var data])
+{
+    var invariant = CultureInfo.InvariantCulture;
+    await DatabaseLocks.RunAsync(store, new Applications.Place(int.Parse(number, invariant), int.Parse(first, invariant), data));
+    return ExitCodes.Success;
+}
+
 var seconds = Numbers.Option("--seconds", "How long each load is measured.", 5, 1, 600);
 var rounds = Numbers.Option("--rounds", "How often each system is started and measured.", 3, 1, 100);
 var picture = new Argument<FileInfo>("FILE") { Description = "The PNG file to write." };
@@ -45,6 +52,12 @@ peers.Add(cold);
 var sessions = new Command("sessions", "Measure only clients with a session each, beside etcd.") { seconds, rounds };
 sessions.SetAction((parsed, stop) => PeerComparison.RunSessionsAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 peers.Add(sessions);
+
+var postgres = new Argument<string>("CONNECTION") { Description = "The connection string of an empty PostgreSQL database." };
+var database = new Command("database", "Measure seats beside the other stores and DistributedLock.") { postgres, seconds, rounds };
+database.SetAction((parsed, stop) =>
+    PeerComparison.RunDatabaseAsync(parsed.GetRequiredValue(postgres), parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+peers.Add(database);
 
 var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };
 scaling.SetAction((parsed, stop) => Scaling.RunAsync(parsed.GetRequiredValue(picture), parsed.GetValue(seconds), stop));

@@ -8,7 +8,13 @@ internal sealed record ClusterLayout(int HttpPort = 5080, int AkkaPort = 4053, s
 {
     public const int Replicas = 3;
 
-    public const string Usage = "Usage: cluster [--http-port 5080] [--akka-port 4053] [--data shop-cluster]";
+    public const string Usage = "Usage: cluster [--http-port 5080] [--akka-port 4053] [--data shop-cluster] [--journal disk|database]";
+
+    /// <summary>Whether the voters have seats in the shop's database, in place of names and folders.</summary>
+    public bool InDatabase { get; init; }
+
+    /// <summary>The two kinds are different groups, whose tokens must not meet in one database.</summary>
+    public string DataFolder => InDatabase ? Path.Combine(Folder, "in-database") : Folder;
 
     public string ConsoleUrl => UrlOf(Replicas);
 
@@ -53,6 +59,7 @@ internal sealed record ClusterLayout(int HttpPort = 5080, int AkkaPort = 4053, s
         ["--http-port", var text] when IsPort(text, out int port) => this with { HttpPort = port },
         ["--akka-port", var text] when IsPort(text, out int port) => this with { AkkaPort = port },
         ["--data", { Length: > 0 } folder] => this with { Folder = folder },
+        ["--journal", "disk" or "database"] => this with { InDatabase = option[1] == "database" },
         _ => null,
     };
 }

@@ -19,7 +19,7 @@ internal static class LocalCluster
         try
         {
             layout.RequireFreePorts();
-            await RunAsync(layout with { Folder = Directory.CreateDirectory(layout.Folder).FullName });
+            await RunAsync(layout with { Folder = Directory.CreateDirectory(layout.DataFolder).FullName });
             return 0;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

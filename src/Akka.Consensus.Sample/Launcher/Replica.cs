@@ -28,11 +28,15 @@ internal sealed class Replica(int number, ClusterLayout layout, SingletonReport 
     public void Start()
     {
         string program = Path.ChangeExtension(typeof(Replica).Assembly.Location, OperatingSystem.IsWindows() ? "exe" : null);
+
+        // The empty name replaces that of appsettings.json.
+        string[] node = layout.InDatabase
+            ? ["--Consensus:InDatabase=true", "--Consensus:Name="]
+            : [$"--Consensus:Name={Name}", "--Consensus:DataDirectory", Path.Combine(layout.Folder, Name)];
         string[] arguments =
         [
             Marker, $"--Urls={layout.UrlOf(number)}", $"--Remote:Port={layout.AkkaPort + number}",
-            $"--Consensus:Name={Name}", "--Consensus:WitnessDirectory=witness",
-            "--Consensus:DataDirectory", Path.Combine(layout.Folder, Name),
+            .. node, "--Consensus:WitnessDirectory=witness",
             $"--Consensus:Voters={ClusterLayout.Replicas}", $"--Consensus:Peers={string.Join(',', layout.Peers)}",
             "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
         ];

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Consensus.Benchmarks.Peers;
 
 /// <summary>Three ASP.NET Core applications, each with a member inside. The clients are tasks of one application.</summary>
-/// <param name="kind">The argument with which this program runs as such an application.</param>
-internal abstract class Applications(string kind) : LockService
+/// <param name="kind">The arguments with which this program runs as such an application.</param>
+internal abstract class Applications(params string[] kind) : LockService
 {
     protected static readonly int[] Indexes = [0, 1, 2];
 
@@ -48,7 +48,7 @@ internal abstract class Applications(string kind) : LockService
     }
 
     protected override IEnumerable<string[]> Configure() =>
-        Indexes.Select(i => new[] { Environment.ProcessPath!, kind, $"{i}", $"{Port}", $"{Folder}/{i}" });
+        Indexes.Select(string[] (i) => [Environment.ProcessPath!, .. kind, $"{i}", $"{Port}", $"{Folder}/{i}"]);
 
     protected override async Task<int?> FindLeaderAsync(CancellationToken stop)
     {

@@ -102,6 +102,33 @@ internal static class PeerComparison
         Print(figures);
     }
 
+    /// <summary>Measures the stores of a journal on one PostgreSQL server, and that server's own locks.</summary>
+    public static async Task RunDatabaseAsync(string connection, int rounds, int seconds, CancellationToken stop)
+    {
+        Environment.SetEnvironmentVariable(DatabaseLocks.Variable, connection);
+        var figures = new List<Figure>();
+        for (var round = 1; round <= rounds; round++)
+        {
+            foreach (var store in DatabaseLocks.Stores)
+            {
+                using var service = new DatabaseLocks(store);
+                await service.StartAsync(stop);
+                var many = await service.MeasureAsync(new Load(Clients: 64, seconds), stop);
+                var one = await service.MeasureAsync(new Load(Clients: 1, seconds, WarmUp: service.WarmUp), stop);
+                figures.Add(new Figure(round, store, "one client, p50 ms", one.P50Ms));
+                figures.Add(new Figure(round, store, "64 clients, pairs/s", many.PairsPerSecond));
+            }
+        }
+
+        PrintFigures(figures);
+        TextTable.Write(Terminal.Out,
+        [
+            ["ratio to the file store", .. DatabaseLocks.Stores],
+            .. figures.GroupBy(f => f.Name).Select(string[] (row) => [row.Key, .. DatabaseLocks.Stores.Select(store => Spread(
+                row.Where(f => f.System == store).Select(f => f.Value / row.First(file => file.Round == f.Round).Value)))]),
+        ]);
+    }
+
     /// <summary>Measures only the row for clients with a session each.</summary>
     public static async Task RunSessionsAsync(int rounds, int seconds, CancellationToken stop)
     {
@@ -221,7 +248,7 @@ internal static class PeerComparison
         return figures.Errors == 0 ? figures.MaxMs / 1000 : double.PositiveInfinity;
     }
 
-    private static void Print(List<Figure> figures)
+    private static void PrintFigures(List<Figure> figures)
     {
         var systems = figures.Select(f => f.System).Distinct().ToList();
         var rows = figures.GroupBy(f => f.Name).ToList();
@@ -231,6 +258,12 @@ internal static class PeerComparison
             .. rows.Select(string[] (row) => [row.Key, .. systems.Select(s => Spread(row.Where(f => f.System == s).Select(f => f.Value)))]),
         ]);
         Terminal.Out.Line("");
+    }
+
+    private static void Print(List<Figure> figures)
+    {
+        PrintFigures(figures);
+        var rows = figures.GroupBy(f => f.Name).ToList();
         TextTable.Write(Terminal.Out,
         [
             ["ours / the better peer", .. Ours],

@@ -56,14 +56,14 @@ public abstract class PluginVoterSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_voter_should_vote_again_after_a_failed_write()
+    public async Task A_failed_write_should_wait_and_restart_no_role()
     {
         await using (var voter = Voter())
         {
             await voter.LockOnceAsync();
             RefuseInserts("journal");
             var waiting = voter.LockOnceAsync();
-            Assert.Contains("could not write to its journal", await voter.Restarts.ExpectAsync(), StringComparison.Ordinal);
+            await UntilAsync(() => voter.Consensus.JournalProblem is not null);
             AllowInserts("journal");
             await waiting;
             Assert.False(voter.Consensus.Failed.IsCompleted);
@@ -71,6 +71,20 @@ public abstract class PluginVoterSpec : IDisposable
 
         await using var next = Voter();
         await next.LockOnceAsync();
+    }
+
+    [Fact]
+    public async Task A_voter_should_stop_if_the_database_returns_without_its_last_rows()
+    {
+        await using var voter = Voter();
+        await voter.LockOnceAsync();
+        RefuseInserts("journal");
+        _ = voter.LockOnceAsync();
+        await UntilAsync(() => voter.Consensus.JournalProblem is not null);
+
+        Execute($"DELETE FROM journal WHERE persistence_id = {Acceptor} AND sequence_number > 2");
+
+        Assert.Contains("lacks the last rows", await voter.FailedAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -109,7 +123,7 @@ public abstract class PluginVoterSpec : IDisposable
         var table = JournalExtension.Get(voter.System).Journal;
         await Assert.ThrowsAsync<IOException>(() => table.Thread.RunAsync(() =>
         {
-            table.Write(table.Read("default-acceptor", from: 1, to: 1, max: 1));
+            table.Write([new Persistent(new StoredRow([1]), 1, "default-acceptor")]);
             return Done.Instance;
         }));
     }
@@ -238,7 +252,7 @@ public abstract class PluginVoterSpec : IDisposable
     internal static Config Plugins(string provider, string connection) => ConfigurationFactory.ParseString($$"""
         akka.persistence {
           journal.plugin = "akka.persistence.journal.sql"
-          journal.sql { provider-name = "{{provider}}", connection-string = {{Quoted(connection)}}, circuit-breaker.reset-timeout = 100ms }
+          journal.sql { provider-name = "{{provider}}", connection-string = {{Quoted(connection)}}, circuit-breaker.reset-timeout = 1h }
           snapshot-store.plugin = "akka.persistence.snapshot-store.sql"
           snapshot-store.sql { provider-name = "{{provider}}", connection-string = {{Quoted(connection)}} }
         }

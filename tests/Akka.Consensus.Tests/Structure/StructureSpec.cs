@@ -16,7 +16,7 @@ public sealed class StructureSpec
     private static readonly string[] Plugins =
     [
         "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "SqlJournalTable", "PluginEvents", "PluginThread",
-        "JournalLog", "StopOrder",
+        "JournalLog", "StopOrder", "PluginRows",
     ];
 
     [Fact]

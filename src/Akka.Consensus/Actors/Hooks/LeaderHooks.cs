@@ -34,6 +34,11 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
             case Downed downed:
                 role.Downed(now, downed.Node);
                 return true;
+            case HandOverLeadership when consensus.Seat is not null && _proposer.Membership.Voters.Length == 1:
+                // The other replicas may be stopping too, and need a leader to release their leases.
+                _isShuttingDown = true;
+                sender.Tell(LeadershipHandedOver.Instance);
+                return true;
             case HandOverLeadership:
                 if (_proposer.IsEstablished)
                     log.Info("This node is shutting down and is transferring its leadership.");

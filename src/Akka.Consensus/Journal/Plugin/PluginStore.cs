@@ -50,7 +50,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         void StopIfRowsAreLost()
         {
             if (check.Loss is { } loss)
-                Hold.Lose(JournalFailures.Damaged(Name, loss.TrimEnd('.')));
+                Hold.Lose(JournalFailures.Damaged(Name, $"{char.ToLowerInvariant(loss[0])}{loss[1..^1]}"));
         }
     }
 

@@ -53,6 +53,9 @@ internal sealed class SeatPlugins : IDisposable
     /// <summary>The journal's database.</summary>
     public PluginDatabase Database { get; }
 
+    /// <inheritdoc cref="PluginDatabase.FindRisk"/>
+    public string? Risk { get; private set; }
+
     private Persistence.PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
 
     /// <summary>Checks the databases, and creates their tables if the application's plugins would. Call it until it succeeds.</summary>
@@ -64,6 +67,7 @@ internal sealed class SeatPlugins : IDisposable
         var snapshots = PluginDatabase.Of(_snapshots, _setup);
         Database.RequireDurable();
         snapshots.RequireDurable();
+        Risk = Database.FindRisk();
         Add(_journal, Database, PluginSections.Own.JournalId, Initializers.JournalId);
         Add(_snapshots, snapshots, PluginSections.Own.SnapshotsId, Initializers.SnapshotsId);
         EnsureTable(_journal, Database.RequireUniqueIndex,

@@ -1,0 +1,167 @@
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Tests.Journal;
+using Akka.Hosting;
+using Akka.Persistence.Sql.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Seats;
+
+/// <summary>Applications whose voters have seats in any database.</summary>
+public abstract class SeatSpec : IAsyncLifetime
+{
+    protected const string OfAcceptor = "persistence_id LIKE '%#seat-0.0/default-acceptor'";
+
+    private readonly List<Replica> _replicas = [];
+
+    protected string Root { get; } = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+
+    protected abstract string Provider { get; }
+
+    protected abstract string Connection { get; }
+
+    protected virtual bool CreatesTables => true;
+
+    [Fact]
+    public async Task Replicas_should_keep_one_group_when_they_start_together_roll_and_scale_to_zero()
+    {
+        var first = await Task.WhenAll(StartAsync(), StartAsync(), StartAsync());
+        await Task.WhenAll(first.Select(replica => replica.UntilVotersAsync(3)));
+        Assert.Equal("first", await first[0].DecideAsync("first"));
+        var token = await first[1].TokenAsync();
+
+        var surge = await StartAsync();
+        Assert.StartsWith("seat-3~", surge.Id, StringComparison.Ordinal);
+        await UntilAsync(() => surge.Consensus.Peers.OwnLearner is not null);
+        await first[0].DisposeAsync();
+        await UntilAsync(() => surge.Consensus.Peers.Identity.Membership is { IsChanging: false } now && now.IsVoter(new(surge.Id)));
+        await Task.WhenAll(new[] { first[1], first[2], surge }.Select(replica => replica.DisposeAsync().AsTask()));
+
+        var only = await StartAsync();
+        Assert.Equal("first", await only.DecideAsync("second"));
+        Assert.True(await only.TokenAsync() > token);
+        Assert.Equal(4, only.Consensus.Seat!.Read(holder => holder.View.Table.Seats.Length));
+    }
+
+    [Fact]
+    public async Task A_write_should_wait_for_the_database_and_keep_the_held_locks()
+    {
+        var replica = await StartAsync();
+        await using var held = await replica.Locks.Get("held").AcquireAsync(Patience);
+        RefuseInserts();
+
+        var waiting = replica.TokenAsync();
+        await UntilAsync(async () => (await replica.CheckAsync(SessionHealthCheck.Name)).Description!.Contains("keeps trying"));
+        AllowInserts();
+
+        Assert.True(await waiting > held.Token.Value);
+        Assert.Equal(LockState.Held, held.State);
+        Assert.DoesNotContain(replica.Log, line => line.Contains("restarting", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_former_holder_should_grant_nothing()
+    {
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var table = replica.Consensus.Seat!.Read(holder => holder.View.Table);
+        var taken = table.With(table.Seats[0].TakenBy(process: 2, TimeSpan.FromHours(1), table.Next + 10));
+        var events = replica.Consensus.Seat.Plugins.OpenEvents("successor");
+        events.Write(SeatTable.Stream, (table.Next + 10, taken.ToRow()));
+        events.Thread.Close();
+        var journal = JournalExtension.Get(replica.System);
+
+        Assert.Throws<IOException>(() => journal.Journal.Write([new Persistence.Persistent(new Serialization.StoredRow([1]), 1, "role")]));
+
+        Assert.False(journal.Store.Hold.IsConfirmed);
+        Assert.Contains("was given up", (await journal.Store.Hold.Taken).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_holder_should_stop_if_the_database_returns_without_its_last_rows()
+    {
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var (consensus, locks) = (replica.Consensus, replica.Locks);
+        RefuseInserts();
+        using var stop = new CancellationTokenSource();
+        var waiting = locks.Get("b").AcquireAsync(Patience, stop.Token);
+        await UntilAsync(() => consensus.JournalProblem is not null);
+
+        Execute($"DELETE FROM journal WHERE {OfAcceptor} AND sequence_number > 2");
+
+        Assert.Contains("lacks the last rows", await consensus.Failed.WaitAsync(Patience), StringComparison.Ordinal);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<Exception>(() => waiting);
+        AllowInserts();
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public virtual async Task DisposeAsync()
+    {
+        await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
+        Directory.Delete(Root, recursive: true);
+    }
+
+    internal async Task<Replica> StartAsync(string settings = "", Action<AkkaConfigurationBuilder>? persistence = null,
+        string? folder = null)
+    {
+        var replica = await Replica.StartAsync(
+            persistence ?? (akka => akka.WithSqlPersistence(Connection, Provider, autoInitialize: CreatesTables)),
+            folder ?? Path.Combine(Root, Guid.NewGuid().ToString("N")), settings);
+        lock (_replicas)
+            _replicas.Add(replica);
+        return replica;
+    }
+
+    /// <summary>Runs a statement, and returns its first value.</summary>
+    protected abstract object? Execute(string sql);
+
+    protected abstract void RefuseInserts();
+
+    protected abstract void AllowInserts();
+}
+
+[Collection(Postgres.PostgresVoters.Name)]
+[Trait("Tier", "gate")]
+public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
+{
+    private readonly string _database = server.CreateDatabase();
+
+    protected override string Provider => "PostgreSQL";
+
+    protected override string Connection => server.ConnectionTo(_database);
+
+    [Fact]
+    public async Task A_server_that_does_not_sync_should_be_refused()
+    {
+        Execute($"ALTER DATABASE {_database} SET synchronous_commit = off");
+
+        Assert.Contains("synchronous_commit", (await Assert.ThrowsAsync<JournalException>(() => StartAsync())).Message);
+    }
+
+    protected override object? Execute(string sql) => server.Execute(_database, sql);
+
+    protected override void RefuseInserts() => Execute("ALTER TABLE journal ADD CONSTRAINT refuse CHECK (false) NOT VALID");
+
+    protected override void AllowInserts() => Execute("ALTER TABLE journal DROP CONSTRAINT refuse");
+}
+
+[Trait("Tier", "long")]
+public sealed class MariaDbSeatSpec(MariaDbServer server) : SeatSpec, IClassFixture<MariaDbServer>
+{
+    protected override string Provider => "MySqlConnector";
+
+    protected override string Connection { get; } = server.CreateDatabase();
+
+    protected override bool CreatesTables => false;
+
+    protected override object? Execute(string sql) => MariaDbServer.Execute(Connection, sql);
+
+    protected override void RefuseInserts() =>
+        Execute("CREATE TRIGGER refuse BEFORE INSERT ON journal FOR EACH ROW SIGNAL SQLSTATE '45000'");
+
+    protected override void AllowInserts() => Execute("DROP TRIGGER refuse");
+}

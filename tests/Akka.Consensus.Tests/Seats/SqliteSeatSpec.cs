@@ -1,0 +1,174 @@
+using Akka.Consensus.Administration;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Tests.Journal;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Persistence.Sql.Hosting;
+using LinqToDB;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Seats;
+
+/// <summary>Seats on SQLite, with the cases that do not depend on the database.</summary>
+public sealed class SqliteSeatSpec : SeatSpec
+{
+    protected override string Provider => "SQLite.MS";
+
+    protected override string Connection => ConnectionTo("application");
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_copy_of_the_database_should_wait_say_why_raise_the_tokens_and_leave_the_original_alone()
+    {
+        const string Short = "seats.takeover-wait = 10s";
+        var original = await StartAsync(Short);
+        await original.DecideAsync("first");
+        Execute($"VACUUM INTO '{Root}/copy.db'");
+        var token = await original.TokenAsync();
+
+        var copy = await StartAsync(Short, akka => akka.WithSqlPersistence(ConnectionTo("copy"), Provider));
+
+        await UntilAsync(() => copy.Log.Any(line => line.Contains("s more for the seat seat-0", StringComparison.Ordinal))
+            || copy.Consensus.JournalOpened.IsCompleted);
+        if (await copy.CheckAsync(ReadinessHealthCheck.Name) is var ready && !copy.Consensus.JournalOpened.IsCompleted)
+            Assert.Equal((HealthStatus.Unhealthy, true), (ready.Status, ready.Description!.Contains("takeover-wait")));
+        Assert.Equal("first", await copy.DecideAsync("second"));
+        Assert.True(await copy.TokenAsync() > token);
+        Assert.False(copy.Consensus.Peers.Routes.Gates.TryPass(Cluster.Cluster.Get(original.System).SelfAddress));
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_removed_seat_should_get_a_new_id_and_leave_no_rows()
+    {
+        var voter = await StartAsync();
+        var (ids, rows) = (new List<string>(), new List<object?>());
+        for (var life = 0; life < 3; life++)
+        {
+            var learner = await StartAsync("snapshot-interval = 1");
+            await UntilAsync(() => learner.Consensus.Peers.OwnLearner is not null);
+            await learner.TokenAsync();
+            await UntilAsync(() => Execute("SELECT count(*) FROM snapshot") is > 0L);
+            ids.Add(learner.Id);
+            var seat = await learner.Consensus.Seat!.Taken;
+            rows.Add(Execute($"SELECT count(*) FROM journal WHERE persistence_id LIKE '%#seat-1%' AND sequence_number <= {seat.RowBase} "
+                + "AND NOT deleted"));
+            Assert.Equal(0L, Execute($"SELECT count(*) FROM snapshot WHERE sequence_number < {seat.SnapshotBase}"));
+            await learner.DisposeAsync();
+            await ConsensusMembers.Get(voter.System).ChangeAsync(MemberChange.Remove(ids[^1])).WaitAsync(Patience);
+            await UntilAsync(() => voter.Consensus.Seat!.Read(holder => holder.View.Table.Seats[1].IsRemoved));
+        }
+
+        Assert.Equal(["seat-1", "seat-1", "seat-1"], ids.Distinct().Select(id => NodeName.Of(new(id))));
+        Assert.Equal([0L, 0L, 0L], rows);
+        Assert.Equal(1L, Execute("SELECT count(DISTINCT persistence_id) FROM journal WHERE persistence_id LIKE '%#seat-1%-acceptor'"));
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_seat_with_a_damaged_journal_should_not_be_taken_again()
+    {
+        await using (var first = await StartAsync())
+            await first.TokenAsync();
+        Execute($"UPDATE journal SET message = randomblob(40) WHERE {OfAcceptor} AND sequence_number = 2");
+        await using (var second = await StartAsync())
+            Assert.Contains("No process takes this seat again", await second.Consensus.Failed.WaitAsync(Patience));
+
+        var third = await StartAsync("seats.takeover-wait = 5s");
+
+        Assert.StartsWith("seat-1~", third.Id, StringComparison.Ordinal);
+        await UntilAsync(() => third.Consensus.JournalProblem?.Contains("Their journals are damaged") == true);
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_group_on_disks_should_move_in_only_by_its_backup()
+    {
+        var (folder, file) = (Path.Combine(Root, "disk"), Path.Combine(Root, "backup"));
+        await using (var voter = new SoleVoter(folder))
+        {
+            await voter.LockOnceAsync();
+            await ConsensusRegister.Get(voter.System).DecideAsync("key", "first").WaitAsync(Patience);
+            BackupFile.Write(file, await Backup.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
+        }
+
+        Assert.Contains("restore-from", (await Assert.ThrowsAsync<JournalException>(() => StartAsync(folder: folder))).Message);
+        for (var life = 0; life < 2; life++)
+        {
+            await using var replica = await StartAsync($"seats.restore-from = {Quoted(file)}", folder: folder);
+            Assert.Equal("first", await replica.DecideAsync("second"));
+            Assert.True(replica.Consensus.Peers.Identity.Membership is { Epoch: 1, Level: Versions.Fifth });
+        }
+    }
+
+    [Fact]
+    public async Task A_seat_should_use_the_data_options_and_store_a_large_snapshot_above_its_predecessors()
+    {
+        void Persist(AkkaConfigurationBuilder akka) => akka.WithSqlPersistence(new DataOptions().UseConnectionString(Provider, Connection));
+        foreach (var mebibytes in (int[])[5, 3])
+        {
+            await using var replica = await StartAsync(persistence: Persist);
+            await replica.Consensus.JournalOpened;
+            var table = JournalExtension.Get(replica.System).Snapshots;
+
+            table.Save("other", SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes), NoLogger.Instance);
+
+            Assert.Equal(mebibytes, table.Load("other", NoLogger.Instance) is { IsWhole: true } loaded ? loaded.Index.Value : 0);
+            var seat = await replica.Consensus.Seat!.Taken;
+            Assert.Equal(0L, Execute($"SELECT count(*) FROM snapshot WHERE sequence_number NOT BETWEEN {seat.SnapshotNumber(1)} "
+                + $"AND {seat.SnapshotNumber(100)} AND persistence_id LIKE '%/other%'"));
+        }
+    }
+
+    [Fact]
+    public async Task A_table_without_the_unique_index_should_be_refused_with_the_remedy()
+    {
+        await (await StartAsync()).DisposeAsync();
+        Execute("DROP INDEX journal_uq");
+
+        var refusal = await Assert.ThrowsAsync<JournalException>(() =>
+            StartAsync(persistence: akka => akka.WithSqlPersistence(Connection, Provider, autoInitialize: false)));
+
+        Execute(refusal.Message[refusal.Message.IndexOf("CREATE", StringComparison.Ordinal)..]);
+        await (await StartAsync(persistence: akka => akka.WithSqlPersistence(Connection, Provider, autoInitialize: false))).TokenAsync();
+    }
+
+    [Theory]
+    [InlineData("name = pod", "Remove akka.consensus.name")]
+    [InlineData("join = on", "takes the place of akka.consensus.join")]
+    [InlineData("voters = 2", "must be odd")]
+    [InlineData("seats.takeover-wait = 1s", "at least 5s")]
+    [InlineData("journal.store = sqlite", "Remove akka.consensus.journal.store")]
+    [InlineData("journal.journal-plugin-id = akka.persistence.journal.inmem", "Call WithSqlPersistence before WithConsensus")]
+    public async Task A_wrong_setting_should_be_refused_before_the_database_is_used(string settings, string remedy)
+    {
+        Assert.Contains(remedy, (await Assert.ThrowsAsync<ConsensusConfigurationException>(() => StartAsync(settings))).Message);
+        Assert.Empty(Directory.GetFileSystemEntries(Root));
+    }
+
+    [Fact]
+    public void A_voters_own_plugin_should_keep_the_applications_other_settings()
+    {
+        Configuration.Config application = "circuit-breaker { call-timeout = 1m, max-failures = 5 }, serializer = json, batch-size = 7";
+
+        var own = PluginSections.Copy(application, "a.b", "batch-size = 8", "serializer").GetConfig("a.b");
+
+        Assert.Equal((TimeSpan.FromMinutes(1), int.MaxValue, 8, false), (own.GetTimeSpan("circuit-breaker.call-timeout"),
+            own.GetInt("circuit-breaker.max-failures"), own.GetInt("batch-size"), own.HasPath("serializer")));
+        Assert.Equal(5, application.GetInt("circuit-breaker.max-failures"));
+    }
+
+    protected override object? Execute(string sql) => SqlitePluginSpec.Execute(Connection, sql);
+
+    protected override void RefuseInserts() =>
+        Execute("CREATE TRIGGER refuse BEFORE INSERT ON journal BEGIN SELECT RAISE(ABORT, 'the disk is full'); END");
+
+    protected override void AllowInserts() => Execute("DROP TRIGGER refuse");
+
+    private string ConnectionTo(string name) => $"Data Source={Root}/{name}.db";
+}
