@@ -90,7 +90,8 @@ public abstract class PluginDatabaseSpec
 
     [Fact]
     public void An_invalid_connection_string_should_be_refused_without_quoting_it() => Assert.DoesNotContain("secret",
-        Assert.Throws<ConsensusConfigurationException>(Database("Password=a;secret=b").RequireDurable).ToString(), StringComparison.Ordinal);
+        Assert.Throws<ConsensusConfigurationException>(Database("Password=a;secret=b").RequireDurable).ToString(),
+        StringComparison.Ordinal);
 
     protected static string Refusal(Action check) => Assert.Throws<JournalException>(check).Message;
 
