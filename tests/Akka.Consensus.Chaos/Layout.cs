@@ -7,6 +7,7 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     public const int MaxVoters = 5;
     public const int Port = 4053;
     public const string SystemName = "chaos";
+    public const string DatabaseHost = "10.42.0.1";
 
     /// <summary>Whether the application runs without Akka.Consensus, with Akka's defaults.</summary>
     public bool IsPlain { get; init; }
@@ -47,10 +48,24 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>The <c>stable-after</c> of Akka's resolver, in seconds.</summary>
     public int StableAfter { get; init; } = 20;
 
-    public int Count => Voters + Learners + Clients;
+    /// <summary>How many members start first, if the voters are in the database. Then each further process is a new member.</summary>
+    public int Seats { get; init; }
+
+    /// <summary>The seats' <c>takeover-wait</c>, in seconds.</summary>
+    public int TakeoverWait { get; init; } = 90;
+
+    /// <summary>Whether the members with seats have one data directory, in which file locks prove their exits.</summary>
+    public bool SharesFolder { get; init; }
+
+    /// <summary>The database of the seats.</summary>
+    public string DatabaseName { get; init; } = "postgres";
+
+    public bool HasSeats => Seats > 0;
+
+    public int Count => HasSeats ? Seats : Voters + Learners + Clients;
 
     /// <summary>How many times less often the members probe. Those of a large cluster would exhaust two cores.</summary>
-    public int Slowdown => Count > 10 ? 8 : 1;
+    public int Slowdown => Count > 10 ? 8 : Seats > 5 ? 4 : 1;
 
     public bool HasLeases => !IsPlain && !HasOnlyNodes;
 
@@ -68,6 +83,7 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
 
     public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
         : HasStandaloneVoters ? $"standalone voters, TLS, {Clients} members"
-        : $"nodes {Voters + Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport"
+        : (HasSeats ? $"seats {Seats}, takeover-wait {TakeoverWait} s" : $"nodes {Voters + Learners}, other members {Clients}")
+            + $", {(HasOurTransport ? "our" : "Akka's")} transport"
             + (HasBank ? ", a bank" : "") + (ProvesExits ? ", witness directories" : "");
 }

@@ -20,7 +20,9 @@ seconds.Validators.Add(given =>
         given.AddError("--seconds must be at least 1.");
 });
 var seeded = new Command("seeds", "Inject overlapping faults that a seed generates.") { seeds, seconds };
-seeded.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(seeds), seed => SeededRun.RunAsync(seed, parsed.GetValue(seconds))));
+seeded.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(seeds), seed => seed % 11 == 0
+    ? SeededSeats.RunAsync(seed, parsed.GetValue(seconds))
+    : SeededRun.RunAsync(seed, parsed.GetValue(seconds))));
 
 var scenarios = Scenarios.All.ToDictionary(scenario => scenario.Name);
 var names = new Argument<string[]>("NAME") { DefaultValueFactory = _ => [.. scenarios.Keys] }.AcceptOnlyFromAmong([.. scenarios.Keys]);

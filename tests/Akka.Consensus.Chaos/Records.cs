@@ -17,6 +17,8 @@ namespace Akka.Consensus.Chaos;
 [JsonDerivedType(typeof(Transferred), "transferred")]
 [JsonDerivedType(typeof(Audited), "audited")]
 [JsonDerivedType(typeof(Locked), "locked")]
+[JsonDerivedType(typeof(Counted), "counted")]
+[JsonDerivedType(typeof(Decided), "decided")]
 internal abstract record Record
 {
     public const string LineStart = "{\"$type\"";
@@ -48,6 +50,16 @@ internal sealed record BulkReceived : Record;
 /// <summary>This member has acquired a lock. The leader is the one at the time of the request.</summary>
 internal sealed record Locked(string Name, string? Leader) : Record;
 
+/// <summary>A call has returned a number that must rise from call to call, on all members.</summary>
+internal sealed record Counted(string What, long Value, double BegunAt) : Record
+{
+    public const string Token = "token";
+    public const string Counter = "counter";
+}
+
+/// <summary>This member has proposed a value for a register, and has learned the decided one.</summary>
+internal sealed record Decided(string Register, string Value) : Record;
+
 /// <summary>A caller is about to submit a transfer that changes these accounts. Other calls may repeat the transfer.</summary>
 internal sealed record Requested(Guid Call, Guid Transfer, string[] Writes) : Record;
 
@@ -72,7 +84,7 @@ internal sealed record SessionLost : Record;
 /// <param name="Watched">The instances that it watches, and for which it has received no <c>Terminated</c>.</param>
 /// <param name="Unanswered">The number of one-time requests that are still being repeated.</param>
 /// <param name="Problems">What the health checks report, unless they are healthy.</param>
-/// <param name="Voters">Whether each voter is healthy, by member; empty with plain Akka, and without a response.</param>
+/// <param name="Voters">Whether each voter is healthy, by member or seat; empty with plain Akka, and without a response.</param>
 internal sealed record View(string[] Up, int Members, Guid[] Watched, int Unanswered, string[] Problems,
     Dictionary<int, bool> Voters) : Record
 {

@@ -16,10 +16,10 @@ internal static class ActorNames
         [Singleton, .. Enumerable.Range(0, 5).Select(i => $"entity:{i}"), "remembered:0", "remembered:1"];
 
     /// <summary>The actors to which every member sends requests all the time.</summary>
-    public static IEnumerable<string> Probed(Layout layout) =>
+    public static IEnumerable<string> Probed(IEnumerable<int> replicas) =>
     [
         .. Idle, BusySingleton, "entity:busy", .. Enumerable.Range(0, Daemons).Select(i => $"daemon:{i}"),
-        .. layout.Replicas.Select(i => $"routee:{i}"),
+        .. replicas.Select(i => $"routee:{i}"),
     ];
 
     public static bool IsBusy(string name) => name.EndsWith(":busy", StringComparison.Ordinal);

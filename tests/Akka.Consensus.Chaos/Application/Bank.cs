@@ -47,9 +47,11 @@ internal sealed class Bank(ActorSystem system)
     /// <summary>The connection string for the database of a run's folder.</summary>
     public static string ConnectionTo(string folder) => $"Host={folder};Username=postgres";
 
-    public static void AddTo(AkkaConfigurationBuilder akka)
+    /// <param name="akka">The member.</param>
+    /// <param name="connection">Null for the Unix socket.</param>
+    public static void AddTo(AkkaConfigurationBuilder akka, string? connection)
     {
-        var database = $"provider-name = PostgreSQL, connection-string = \"{Connection}\"";
+        var database = $"provider-name = PostgreSQL, connection-string = \"{connection ?? Connection}\"";
         akka.AddHocon($$"""
             akka.consensus.transactions.snapshot-interval = 100
             akka.persistence {

@@ -6,6 +6,7 @@ using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
+using Akka.Persistence.Sql.Hosting;
 using Akka.Remote;
 using Akka.Remote.Hosting;
 using Akka.Routing;
@@ -49,6 +50,8 @@ internal sealed class Member(Layout layout, int index)
         new Thread(() => ExecuteCommands(system, prober, bank)) { IsBackground = true }.Start();
         if (layout.HasLeases)
             _ = RecordLostSessionAsync(system);
+        if (layout.HasSeats)
+            _ = new Ledger(system).RunAsync(host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
         await host.WaitForShutdownAsync();
     }
 
@@ -127,18 +130,32 @@ internal sealed class Member(Layout layout, int index)
         akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds] });
         if (layout.IsPlain)
             return akka;
+        var connection = layout.HasSeats ? $"Host={Layout.DatabaseHost};Username=postgres;Database={layout.DatabaseName}" : null;
+        if (connection is not null)
+            akka.WithSqlPersistence(connection, "PostgreSQL").AddHocon(Ledger.Settings, HoconAddMode.Prepend);
         var options = Options();
         options.WitnessDirectory = layout.ProvesExits ? Layout.WitnessDirectoryOf(Environment.CurrentDirectory, index) : null;
         akka.WithConsensus(options).WithConsensusReadinessCheck();
         if (layout.HasLeases)
             akka.WithConsensusClustering();
         if (layout.HasBank)
-            Bank.AddTo(akka);
+            Bank.AddTo(akka, connection);
         return layout.HasOurTransport ? akka.WithConsensusThreads() : akka;
     }
 
     private ConsensusOptions Options()
     {
+        if (layout.HasSeats)
+        {
+            return new ConsensusOptions
+            {
+                InDatabase = true,
+                TakeoverWait = TimeSpan.FromSeconds(layout.TakeoverWait),
+                DataDirectory = layout.SharesFolder ? "node" : $"node-{index}",
+                AllowPlaintext = true,
+            };
+        }
+
         var voters = Enumerable.Range(0, Layout.Voters).ToList();
         if (layout.HasStandaloneVoters)
         {

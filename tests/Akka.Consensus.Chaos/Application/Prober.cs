@@ -35,7 +35,7 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
             case Tick when !_isQuiet:
                 var probed = new Probed();
                 probed.Write();
-                foreach (var actor in ActorNames.Probed(layout).Concat(_unanswered.Take(MaxOneTimeRequests)))
+                foreach (var actor in ActorNames.Probed(layout.Replicas).Concat(_unanswered.Take(MaxOneTimeRequests)))
                     route(actor).Tell(new Request(actor, probed.At));
                 if (!_isChecking)
                     CheckAsync(Context.System).PipeTo(Self);

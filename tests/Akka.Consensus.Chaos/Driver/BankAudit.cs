@@ -13,7 +13,7 @@ internal static class BankAudit
         await CheckAsync(run);
 
         // Two-phase commit needs an operator after the loss of its coordinator's journal.
-        foreach (var member in run.Deployment.Layout.Replicas)
+        foreach (var member in run.Deployment.Replicas)
             run.Deployment[member].Command("open PaxosCommit");
         await Faults.Seconds(3);
         var voters = run.Deployment.Voters;
@@ -23,13 +23,13 @@ internal static class BankAudit
     }
 
     /// <summary>A transfer that begins after the end of the faults must commit within the time for a recovery.</summary>
-    public static async Task CheckCommitsResumeAsync(Run run, double since)
+    public static async Task CheckCommitsResumeAsync(Run run, double since, double limit = Run.RecoveryLimit)
     {
-        var end = since + Run.RecoveryLimit;
+        var end = since + limit;
         while (!HasResumed() && Record.Now < end)
             await Faults.Seconds(0.5);
         if (!HasResumed())
-            run.Report($"After {Run.RecoveryLimit} s: No new transfer has committed.");
+            run.Report($"After {limit} s: No new transfer has committed.");
 
         bool HasResumed() => TransfersOf(run).Exists(t => t.Outcome == nameof(Committed) && t.BegunAt > since && t.At < end);
     }
@@ -61,9 +61,9 @@ internal static class BankAudit
         }
     }
 
-    private static async Task CheckAsync(Run run)
+    public static async Task CheckAsync(Run run)
     {
-        var (since, members) = (Record.Now, run.Deployment.Layout.Replicas.Select(member => run.Deployment[member]).ToList());
+        var (since, members) = (Record.Now, run.Deployment.Replicas.Select(member => run.Deployment[member]).ToList());
         List<string> violations = ["A member still waits for an outcome, or cannot read all accounts."];
         while (violations.Count > 0 && Record.Now < since + 60)
         {

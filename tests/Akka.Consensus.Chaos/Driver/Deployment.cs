@@ -9,15 +9,21 @@ internal sealed class Deployment : IAsyncDisposable
     private readonly ConcurrentQueue<MemberProcess> _started = [];
     private readonly PeriodicTimer _timer = new(TimeSpan.FromMilliseconds(50));
     private readonly Task _supervisor;
-    private readonly int[] _holds;
+    private readonly ConcurrentQueue<MemberProcess> _outside = [];
+    private readonly int[] _holds = new int[byte.MaxValue];
+
+    // With seats: the members that should run, the successor of each that has exited, and those whose address is gone.
+    private readonly List<int> _members;
+    private readonly Dictionary<int, int> _successors = [];
+    private readonly HashSet<int> _gone = [];
     private readonly string _folder;
 
     public Deployment(Layout layout, string folder)
     {
-        (Layout, Network, _holds) = (layout, new Network(layout.Count), new int[layout.Count]);
+        (Layout, Network, _members) = (layout, new Network(layout.Count), [.. Enumerable.Range(0, layout.Count)]);
         _folder = folder;
         Witnesses = new Witnesses(layout, Network, folder);
-        Database = layout.HasBank ? new Database(folder) : null;
+        Database = layout.HasBank || layout.HasSeats ? new Database(folder, layout) : null;
         if (layout.HasStandaloneVoters)
             StandaloneVoters.Prepare(folder);
         foreach (var member in Members)
@@ -32,10 +38,21 @@ internal sealed class Deployment : IAsyncDisposable
 
     public Witnesses Witnesses { get; }
 
-    /// <summary>Null without a bank.</summary>
+    /// <summary>Null without a bank or seats.</summary>
     public Database? Database { get; }
 
-    public IEnumerable<int> Members => Enumerable.Range(0, Layout.Count);
+    /// <summary>The members that should run now.</summary>
+    public IReadOnlyList<int> Members
+    {
+        get
+        {
+            lock (_members)
+                return [.. _members];
+        }
+    }
+
+    /// <summary>The members that run the application.</summary>
+    public IReadOnlyList<int> Replicas => Layout.HasSeats ? Members : Layout.Replicas;
 
     /// <summary>All processes, present and former.</summary>
     public IEnumerable<MemberProcess> Processes => _started;
@@ -60,6 +77,40 @@ internal sealed class Deployment : IAsyncDisposable
 
     public void Release(int member) => Interlocked.Decrement(ref _holds[member]);
 
+    /// <summary>Starts a further member with a seat.</summary>
+    public int Add()
+    {
+        lock (_members)
+        {
+            var member = Network.Add();
+            Say($"member {member} starts");
+            _started.Enqueue(new MemberProcess(Layout, member, Network, _folder));
+            _members.Add(member);
+            return member;
+        }
+    }
+
+    /// <summary>Takes a member out of the supervisor's care. It keeps running.</summary>
+    /// <returns>The member, or the one that has replaced it meanwhile.</returns>
+    public int Remove(int member)
+    {
+        lock (_members)
+        {
+            while (_successors.TryGetValue(member, out var successor))
+                member = successor;
+            _members.Remove(member);
+            return member;
+        }
+    }
+
+    /// <summary>Starts a process of another environment, which the oracles do not judge.</summary>
+    public MemberProcess StartOutside(Layout layout, int member)
+    {
+        var process = new MemberProcess(layout, member, Network, _folder);
+        _outside.Enqueue(process);
+        return process;
+    }
+
     public void DeleteDataOf(int member) => Directory.Delete(Path.Combine(_folder, $"node-{member}"), recursive: true);
 
     public async ValueTask DisposeAsync()
@@ -67,7 +118,7 @@ internal sealed class Deployment : IAsyncDisposable
         _timer.Dispose();
         Witnesses.Dispose();
         await _supervisor;
-        foreach (var process in _started)
+        foreach (var process in _started.Concat(_outside))
         {
             process.Send(Signal.Kill);
             await process.Exit;
@@ -82,11 +133,19 @@ internal sealed class Deployment : IAsyncDisposable
     {
         while (await _timer.WaitForNextTickAsync())
         {
-            foreach (var member in Members.Where(m => this[m].Exit.IsCompleted && Volatile.Read(ref _holds[m]) == 0))
-            {
-                Say(this[member].IsLost ? $"member {member} has exited by itself, and restarts" : $"member {member} restarts");
-                _started.Enqueue(new MemberProcess(Layout, member, Network, _folder));
-            }
+            foreach (var process in _started.Where(p => Layout.HasSeats && p.Exit.IsCompleted && _gone.Add(p.Index)))
+                Network.Remove(process.Index);
+            lock (_members)
+                _members.FindAll(m => this[m].Exit.IsCompleted && Volatile.Read(ref _holds[m]) == 0).ForEach(Restart);
         }
+    }
+
+    private void Restart(int member)
+    {
+        Say(this[member].IsLost ? $"member {member} has exited by itself, and restarts" : $"member {member} restarts");
+        if (Layout.HasSeats)
+            _successors[Remove(member)] = Add();
+        else
+            _started.Enqueue(new MemberProcess(Layout, member, Network, _folder));
     }
 }

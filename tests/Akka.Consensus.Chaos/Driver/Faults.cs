@@ -31,8 +31,8 @@ internal sealed class Faults(Deployment deployment)
         deployment.Hold(member);
         deployment[member].Send(signal);
 
-        // Kubernetes' default grace period.
-        await Task.WhenAny(deployment[member].Exit, Seconds(30));
+        // Kubernetes' default grace period, or the one that the manual gives for seats.
+        await Task.WhenAny(deployment[member].Exit, Seconds(deployment.Layout.HasSeats ? 35 : 30));
         deployment[member].Send(Signal.Kill);
         await Seconds(seconds);
         deployment.Release(member);
@@ -53,6 +53,12 @@ internal sealed class Faults(Deployment deployment)
     {
         Begin($"Pause for {seconds:0} s", member);
         return SuspendAsync(deployment[member], seconds);
+    }
+
+    public Task PauseAsync(int member, Task until)
+    {
+        Begin("Pause", member);
+        return SuspendAsync(deployment[member], until);
     }
 
     /// <summary>Short pauses, as under a CPU limit.</summary>
@@ -141,9 +147,29 @@ internal sealed class Faults(Deployment deployment)
         void Limit(string size) => Network.Shell($"prlimit --pid={id} --fsize={size}: 2> /dev/null || [ ! -e /proc/{id}/cwd ]");
     }
 
+    public async Task LoseDatabaseAsync(bool isSilent, double seconds)
+    {
+        Begin($"The database {(isSilent ? "is silent" : "refuses")} for {seconds:0} s", [.. deployment.Members]);
+        if (isSilent)
+        {
+            await deployment.Network.SilenceDatabaseAsync(member: null, Seconds(seconds));
+            return;
+        }
+
+        deployment.Database!.Stop();
+        await Seconds(seconds);
+        deployment.Database.Start();
+    }
+
+    public Task CutFromDatabaseAsync(int member, double seconds)
+    {
+        Begin($"Dead link to the database for {seconds:0} s", member);
+        return deployment.Network.SilenceDatabaseAsync(member, Seconds(seconds));
+    }
+
     public Task StallDatabaseAsync(double seconds, bool withReads)
     {
-        Begin($"Stall of the bank's {(withReads ? "reads and " : "")}writes for {seconds:0} s", [.. deployment.Members]);
+        Begin($"Stall of the database's {(withReads ? "reads and " : "")}writes for {seconds:0} s", [.. deployment.Members]);
         return deployment.Database!.StallAsync(withReads, Seconds(seconds));
     }
 
@@ -167,7 +193,7 @@ internal sealed class Faults(Deployment deployment)
         Deployment.Say($"{fault}: member {string.Join(", ", members)}");
 
         // After a fault of all members, none is worse off than another, so none has a reason to exit.
-        if (members.Length == deployment.Layout.Count)
+        if (members.Length > 1 && members.Length == deployment.Members.Count)
             return;
         foreach (var member in members)
             SingledOut.Add(member);
@@ -202,7 +228,7 @@ internal sealed class Faults(Deployment deployment)
 
         // An idle log would not notice the disks, so new shards ask for their leases.
         while (await Task.WhenAny(delaying, Seconds(2)) != delaying)
-            deployment[deployment.Layout.Replicas[0]].Command($"request entity:waiting{Guid.NewGuid():N}");
+            deployment[deployment.Replicas[0]].Command($"request entity:waiting{Guid.NewGuid():N}");
         await delaying;
     }
 
@@ -213,10 +239,12 @@ internal sealed class Faults(Deployment deployment)
         deployment.Network.Change(links, resets, isCut: false);
     }
 
-    private async Task SuspendAsync(MemberProcess process, double seconds)
+    private Task SuspendAsync(MemberProcess process, double seconds) => SuspendAsync(process, Seconds(seconds));
+
+    private async Task SuspendAsync(MemberProcess process, Task until)
     {
         ChangeDepth(+1);
-        await Seconds(seconds);
+        await until;
         ChangeDepth(-1);
 
         void ChangeDepth(int change)

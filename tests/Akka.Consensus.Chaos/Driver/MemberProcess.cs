@@ -30,7 +30,7 @@ internal sealed class MemberProcess : IDisposable
         string[] arguments =
         [
             "netns", "exec", network.NamespaceOf(index), "sh", "-c", "trap '' XFSZ; exec \"$@\" 2>&1", "sh",
-            .. layout.Replicas.Contains(index)
+            .. layout.HasSeats || layout.Replicas.Contains(index)
                 ? [Executable, Member.Command, $"{index}", JsonSerializer.Serialize(layout)]
                 : StandaloneVoters.CommandOf(index),
         ];
@@ -47,12 +47,16 @@ internal sealed class MemberProcess : IDisposable
 
     public int Index { get; }
 
+    public double StartedAt { get; } = Record.Now;
+
     public int Id => _process.Id;
 
     /// <summary>Completes with the time of the exit.</summary>
     public Task<double> Exit { get; }
 
     public double? ExitedAt => Exit.IsCompleted ? Exit.Result : null;
+
+    public int? ExitCode => Exit.IsCompleted ? _process.ExitCode : null;
 
     /// <summary>Whether it has exited, although the driver has neither killed nor terminated it.</summary>
     public bool IsLost => Exit.IsCompleted && !_wasStopped;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 
 namespace Akka.Consensus.Chaos.Driver;
 
@@ -6,30 +7,20 @@ namespace Akka.Consensus.Chaos.Driver;
 internal sealed class Network : IDisposable
 {
     private const int Nobody = 0xff;
+    private const int Driver = 0xfe;
 
     private static int _created;
 
     // The kernel removes a namespace's devices late, so each run needs new names.
     private readonly string _bridge = $"lan{Interlocked.Increment(ref _created)}";
     private readonly Dictionary<(int From, int To, bool Resets), int> _cuts = [];
-    private readonly int _count;
+    private int _count;
 
     public Network(int count)
     {
-        _count = count;
-        Shell($"ip link add {_bridge} up type bridge");
+        Shell($"ip link add {_bridge} address {MacOf(Driver)} up type bridge; ip address add {Layout.DatabaseHost}/24 dev {_bridge}");
         for (var member = 0; member < count; member++)
-        {
-            var name = NamespaceOf(member);
-            Shell($"""
-                ip netns add {name}
-                ip link add {name} type veth peer name eth0 address {MacOf(member)} netns {name}
-                ip link set {name} master {_bridge} up
-                ip -n {name} address add {Layout.HostOf(member)}/24 dev eth0
-                ip -n {name} link set eth0 up
-                ip -n {name} link set lo up
-                """);
-        }
+            Add();
     }
 
     /// <exception cref="InvalidOperationException">A command has failed.</exception>
@@ -42,6 +33,63 @@ internal sealed class Network : IDisposable
     }
 
     public string NamespaceOf(int member) => $"{_bridge}-{member}";
+
+    /// <returns>A further member.</returns>
+    public int Add()
+    {
+        var member = Interlocked.Increment(ref _count) - 1;
+        var name = NamespaceOf(member);
+        Shell($"""
+            ip netns add {name}
+            ip link add {name} type veth peer name eth0 address {MacOf(member)} netns {name}
+            ip link set {name} master {_bridge} up
+            ip -n {name} address add {Layout.HostOf(member)}/24 dev eth0
+            ip -n {name} link set eth0 up
+            ip -n {name} link set lo up
+            """);
+        return member;
+    }
+
+    /// <summary>Nothing responds at the member's address any more, as after the deletion of a pod.</summary>
+    public void Remove(int member) => Shell($"ip -n {NamespaceOf(member)} address flush dev eth0");
+
+    /// <summary>Drops the packets between the database and one member, or all members, until a task completes.</summary>
+    public async Task SilenceDatabaseAsync(int? member, Task until)
+    {
+        var (table, hosts) = ($"t{Guid.NewGuid():N}", member is { } one ? Layout.HostOf(one) : $"{Layout.DatabaseHost}/24");
+        Shell($$"""
+            nft 'table ip {{table}} {
+              chain i { type filter hook input priority 0; ip saddr {{hosts}} drop; }
+              chain o { type filter hook postrouting priority 0; ip daddr {{hosts}} ip saddr {{Layout.DatabaseHost}} drop; }
+            }'
+            """);
+        await until;
+        Shell($"nft delete table ip {table}");
+    }
+
+    /// <summary>Begins to count the packets that these members send to one another, and to any other member.</summary>
+    public void CountPackets(int[] members) => Shell(string.Join('\n', members.Select(member => $$"""
+        ip netns exec {{NamespaceOf(member)}} nft 'table ip sent {
+          counter inside { }; counter outside { }
+          chain o {
+            type filter hook output priority 0; oif lo accept; ip daddr {{Layout.DatabaseHost}} accept
+            ip daddr { {{string.Join(", ", members.Select(Layout.HostOf))}} } counter name inside accept
+            counter name outside
+          }
+        }'
+        """)));
+
+    public (long Inside, long Outside) PacketsOf(int[] members)
+    {
+        return (members.Sum(member => Read(member, "inside")), members.Sum(member => Read(member, "outside")));
+
+        long Read(int member, string counter)
+        {
+            string[] arguments = ["netns", "exec", NamespaceOf(member), "nft", "--json", "list", "counter", "ip", "sent", counter];
+            using var nft = Process.Start(new ProcessStartInfo("ip", arguments) { RedirectStandardOutput = true })!;
+            return (long)JsonNode.Parse(nft.StandardOutput.ReadToEnd())!["nftables"]![1]!["counter"]!["packets"]!;
+        }
+    }
 
     /// <summary>Cuts or restores directed links. Faults overlap, so a link works again when each of its cuts is undone.</summary>
     public void Change(IEnumerable<(int From, int To)> links, bool resets, bool isCut)
@@ -67,7 +115,8 @@ internal sealed class Network : IDisposable
         tc -n {NamespaceOf(from)} filter add dev eth0 parent 1: u32 match ip dst {Layout.HostOf(to)} flowid 1:1
         """);
 
-    public void Dispose() => Shell(string.Join('\n', Enumerable.Range(0, _count).Select(m => $"ip netns delete {NamespaceOf(m)}")));
+    public void Dispose() => Shell(string.Join('\n',
+        Enumerable.Range(0, _count).Select(m => $"ip netns delete {NamespaceOf(m)}").Append($"ip link delete {_bridge}")));
 
     private static string MacOf(int member) => $"02:00:00:00:00:{member:x2}";
 

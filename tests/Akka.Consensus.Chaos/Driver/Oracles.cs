@@ -50,12 +50,12 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
     public List<string> Unrecovered(double since, string newShard)
     {
         var running = Instance.In(deployment.Processes).FindAll(instance => instance.End is null);
-        var missing = deployment.Layout.Replicas
+        var missing = deployment.Replicas
             .SelectMany(member => Unrecovered(deployment[member], since, newShard, running), (member, what) => $"Member {member} {what}")
             .ToList();
 
         // The memory of entities is not durable here, so it is certain only while a process of the first start runs.
-        var isRemembered = deployment.Layout.Replicas.Any(member => deployment.Processes.ElementAt(member).ExitedAt is null);
+        var isRemembered = deployment.Layout.Replicas.Any(first => deployment.Processes.ElementAt(first).ExitedAt is null);
         if (isRemembered && !running.Exists(instance => instance.Actor == ActorNames.Remembered))
             missing.Add("The remembered entity runs nowhere.");
         if (deployment.Layout.HasLeases && !running.Exists(instance => instance.Actor == RecordingWorker.Name))
@@ -65,6 +65,8 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
 
     private IEnumerable<string> Unrecovered(MemberProcess process, double since, string newShard, List<Instance> running)
     {
+        var replicas = deployment.Replicas;
+        var voters = replicas.Count < Layout.Voters ? 1 : Layout.Voters;
         var (layout, recently) = (deployment.Layout, Math.Max(since, Record.Now - deployment.Layout.Slowdown * Recent));
         if (process.ExitedAt is not null || process.Recorded<View>().LastOrDefault() is not { } view || view.At < recently)
         {
@@ -73,19 +75,21 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
         }
 
         var reached = process.Recorded<Reached>().Where(r => r.SentAt > since && (r.At > recently || r.Actor == newShard));
-        if (ActorNames.Probed(layout).Append(newShard).Except(reached.Select(r => r.Actor)).ToList() is [_, ..] unreached)
+        if (ActorNames.Probed(replicas).Append(newShard).Except(reached.Select(r => r.Actor)).ToList() is [_, ..] unreached)
             yield return $"does not reach {string.Join(", ", unreached)}.";
+        if (layout.HasSeats && !process.Recorded<Decided>().Any(decided => decided.At > recently))
+            yield return "does not write to the ledger.";
         if (view.Unanswered > 0)
             yield return $"waits for {view.Unanswered} new shards.";
-        if (view.Up.Length != layout.Replicas.Count || view.Members != layout.Replicas.Count)
+        if (view.Up.Length != replicas.Count || view.Members != replicas.Count)
             yield return $"sees {view.Up.Length} of {view.Members} members as up and reachable.";
-        else if (deployment[layout.Replicas[0]].Recorded<View>().LastOrDefault() is { } first && !first.Up.SequenceEqual(view.Up))
+        else if (deployment[replicas[0]].Recorded<View>().LastOrDefault() is { } first && !first.Up.SequenceEqual(view.Up))
             yield return "disagrees with the first member about the members.";
         if (view.Watched.Except(running.Select(instance => instance.Start.Instance)).Count() is > 0 and var stopped)
             yield return $"has no Terminated for {stopped} stopped actors that it watches.";
         if (view.Problems.Length > 0)
             yield return $"is not healthy. {string.Join(' ', view.Problems)}";
-        else if (!layout.IsPlain && (view.Voters.Count < Layout.Voters || view.Voters.ContainsValue(false)))
+        else if (!layout.IsPlain && (view.Voters.Count < voters || view.Voters.ContainsValue(false)))
             yield return "reports that a voter does not vote.";
     }
 

@@ -20,12 +20,15 @@ internal sealed class Run : IAsyncDisposable
     {
         Deployment = new Deployment(layout, _folder.FullName);
         Faults = new Faults(Deployment);
+        Ledger = new LedgerAudit(Deployment);
         _oracles = new Oracles(Deployment, Faults);
     }
 
     public Deployment Deployment { get; }
 
     public Faults Faults { get; }
+
+    public LedgerAudit Ledger { get; }
 
     /// <summary>How long a killed member stays away, so that its restart does not shorten the failover.</summary>
     public double FailoverTime => Deployment.Layout.IsPlain ? 55 : 20;
@@ -40,7 +43,7 @@ internal sealed class Run : IAsyncDisposable
 
     public Task StartAsync()
     {
-        Deployment[Deployment.Layout.Replicas[0]].Command($"request {ActorNames.Remembered}");
+        Deployment[Deployment.Replicas[0]].Command($"request {ActorNames.Remembered}");
         return RecoverAsync(Patience);
     }
 
@@ -52,7 +55,7 @@ internal sealed class Run : IAsyncDisposable
         var isLate = false;
         do
         {
-            foreach (var process in Deployment.Layout.Replicas.Select(member => Deployment[member]).Where(asked.Add))
+            foreach (var process in Deployment.Replicas.Select(member => Deployment[member]).Where(asked.Add))
                 process.Command($"request {newShard}");
             await Faults.Seconds(0.5);
             missing = _oracles.Unrecovered(since, newShard);
@@ -66,6 +69,7 @@ internal sealed class Run : IAsyncDisposable
 
         Deployment.Say($"the cluster is {(missing.Count > 0 ? "not " : "")}whole after {Record.Now - since:0.0} s");
         Report([.. missing, .. _oracles.Overlaps(), .. _oracles.NeedlessExits(_recoveredAt), .. _oracles.FalseHealth()]);
+        Report(Ledger.Losses());
         _recoveredAt = Record.Now;
         Faults.SingledOut.Clear();
     }

@@ -18,7 +18,9 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     /// <returns>Whether there was no violation.</returns>
     public async Task<bool> CompareAsync(bool withPlain)
     {
-        var plain = withPlain && !Layout.IsPlain && !Layout.HasBank ? (await MeasureAsync(Layout with { IsPlain = true })).Figures : [];
+        var plain = withPlain && !Layout.IsPlain && !Layout.HasBank && !Layout.HasSeats
+            ? (await MeasureAsync(Layout with { IsPlain = true })).Figures
+            : [];
         var (ours, hasPassed) = await MeasureAsync(Layout);
         Console.WriteLine($"| {Name,-32} | plain Akka | Akka.Consensus |");
         foreach (var (figure, value) in ours)

@@ -32,6 +32,7 @@ internal static class Scenarios
         .. CrashScenarios.All,
         .. QuorumScenarios.All,
         .. MigrationScenarios.All,
+        .. SeatScenarios.All,
     ];
 
     private static int Voter(int number) => number % Layout.Voters;
