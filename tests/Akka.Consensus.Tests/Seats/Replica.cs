@@ -28,7 +28,8 @@ internal sealed class Replica : IAsyncDisposable
         akka.AddHocon($$"""
             akka { loglevel = WARNING, loggers = [], stdout-loglevel = OFF }
             akka.cluster { {{TestCluster.Swift}} }
-            akka.consensus { seats.takeover-wait = 1h, client.session-ttl = 1m, {{settings}} }
+            akka.consensus.seats.takeover-wait = 1h
+            akka.consensus { client.session-ttl = 1m, client.request-timeout = 1m, {{settings}} }
             """, HoconAddMode.Prepend);
         akka.WithConsensus(new ConsensusOptions { InDatabase = true, DataDirectory = folder }).WithConsensusReadinessCheck();
     });

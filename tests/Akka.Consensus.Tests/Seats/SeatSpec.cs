@@ -1,7 +1,9 @@
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
+using Akka.Consensus.Tests.Postgres;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
 using Xunit;
@@ -56,7 +58,7 @@ public abstract class SeatSpec : IAsyncLifetime
         AllowInserts();
 
         Assert.True(await waiting > held.Token.Value);
-        Assert.Equal(LockState.Held, held.State);
+        Assert.False(held.Lost.IsCancellationRequested);
         Assert.DoesNotContain(replica.Log, line => line.Contains("restarting", StringComparison.Ordinal));
     }
 
@@ -72,7 +74,7 @@ public abstract class SeatSpec : IAsyncLifetime
         events.Thread.Close();
         var journal = JournalExtension.Get(replica.System);
 
-        Assert.Throws<IOException>(() => journal.Journal.Write([new Persistence.Persistent(new Serialization.StoredRow([1]), 1, "role")]));
+        Assert.Throws<IOException>(() => journal.Journal.Write([new Persistence.Persistent(new StoredRow([1]), 1, "role")]));
 
         Assert.False(journal.Store.Hold.IsConfirmed);
         Assert.Contains("was given up", (await journal.Store.Hold.Taken).Message, StringComparison.Ordinal);
@@ -124,7 +126,7 @@ public abstract class SeatSpec : IAsyncLifetime
     protected abstract void AllowInserts();
 }
 
-[Collection(Postgres.PostgresVoters.Name)]
+[Collection(PostgresVoters.Name)]
 [Trait("Tier", "gate")]
 public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
 {

@@ -37,8 +37,8 @@ public sealed class SqliteSeatSpec : SeatSpec
             || copy.Consensus.JournalOpened.IsCompleted);
         if (await copy.CheckAsync(ReadinessHealthCheck.Name) is var ready && !copy.Consensus.JournalOpened.IsCompleted)
             Assert.Equal((HealthStatus.Unhealthy, true), (ready.Status, ready.Description!.Contains("takeover-wait")));
-        Assert.Equal("first", await copy.DecideAsync("second"));
         Assert.True(await copy.TokenAsync() > token);
+        Assert.Equal("first", await copy.DecideAsync("second"));
         Assert.False(copy.Consensus.Peers.Routes.Gates.TryPass(Cluster.Cluster.Get(original.System).SelfAddress));
     }
 
@@ -110,6 +110,9 @@ public sealed class SqliteSeatSpec : SeatSpec
     public async Task A_seat_should_use_the_data_options_and_store_a_large_snapshot_above_its_predecessors()
     {
         void Persist(AkkaConfigurationBuilder akka) => akka.WithSqlPersistence(new DataOptions().UseConnectionString(Provider, Connection));
+
+        // With DataOptions, the plugin creates its table without the unique index.
+        await RepairAsync(Persist);
         foreach (var mebibytes in (int[])[5, 3])
         {
             await using var replica = await StartAsync(persistence: Persist);
@@ -128,14 +131,13 @@ public sealed class SqliteSeatSpec : SeatSpec
     [Fact]
     public async Task A_table_without_the_unique_index_should_be_refused_with_the_remedy()
     {
+        void Persist(AkkaConfigurationBuilder akka) => akka.WithSqlPersistence(Connection, Provider, autoInitialize: false);
         await (await StartAsync()).DisposeAsync();
         Execute("DROP INDEX journal_uq");
 
-        var refusal = await Assert.ThrowsAsync<JournalException>(() =>
-            StartAsync(persistence: akka => akka.WithSqlPersistence(Connection, Provider, autoInitialize: false)));
+        await RepairAsync(Persist);
 
-        Execute(refusal.Message[refusal.Message.IndexOf("CREATE", StringComparison.Ordinal)..]);
-        await (await StartAsync(persistence: akka => akka.WithSqlPersistence(Connection, Provider, autoInitialize: false))).TokenAsync();
+        await (await StartAsync(persistence: Persist)).TokenAsync();
     }
 
     [Theory]
@@ -154,7 +156,7 @@ public sealed class SqliteSeatSpec : SeatSpec
     [Fact]
     public void A_voters_own_plugin_should_keep_the_applications_other_settings()
     {
-        Configuration.Config application = "circuit-breaker { call-timeout = 1m, max-failures = 5 }, serializer = json, batch-size = 7";
+        Configuration.Config application = "serializer = json, batch-size = 7, circuit-breaker { call-timeout = 1m, max-failures = 5 }";
 
         var own = PluginSections.Copy(application, "a.b", "batch-size = 8", "serializer").GetConfig("a.b");
 
@@ -169,6 +171,12 @@ public sealed class SqliteSeatSpec : SeatSpec
         Execute("CREATE TRIGGER refuse BEFORE INSERT ON journal BEGIN SELECT RAISE(ABORT, 'the disk is full'); END");
 
     protected override void AllowInserts() => Execute("DROP TRIGGER refuse");
+
+    private async Task RepairAsync(Action<AkkaConfigurationBuilder> persistence)
+    {
+        var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync(persistence: persistence));
+        Execute(refusal.Message[refusal.Message.IndexOf("CREATE", StringComparison.Ordinal)..]);
+    }
 
     private string ConnectionTo(string name) => $"Data Source={Root}/{name}.db";
 }
