@@ -36,6 +36,11 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     public const string WaitsToBeAdded = "A group exists, and this node is waiting to be added to it. That requires a majority of the "
         + "group's voters, and no other running node with this name.";
 
+    /// <summary>What <see cref="DescribeWait"/> returns with <see cref="HasFormerJournal"/>, until the node has met a member.</summary>
+    public const string RemembersGroup = "No member of a group is reachable, but this node's database contains the journal of one. That "
+        + "forbids a bootstrap, because a second group would repeat fencing tokens. Start the group's nodes with their data directories, "
+        + "or restore a backup. To discard the group instead, see 'Begin again' in the manual's page Storage.";
+
     // In election timeouts: how long a node looks for an existing group before it pledges.
     private const int TimeoutsToSettle = 3;
     private const int TimeoutsForSilentAddresses = 30;
@@ -190,11 +195,7 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
             return WaitsToBeAdded;
 
         if (HasFormerJournal)
-        {
-            return "No member of a group is reachable, but this node's database contains the journal of one. That forbids a bootstrap, "
-                + "because a second group would repeat fencing tokens. Start the group's nodes with their data directories, or restore a "
-                + "backup. To discard the group instead, see 'Begin again' in the manual's page Storage.";
-        }
+            return RemembersGroup;
 
         if (!IsAllowed)
         {

@@ -187,6 +187,17 @@ public sealed class QuorumLogSpec
     }
 
     [Fact]
+    public void A_node_that_waits_beside_a_former_group_should_warn_once()
+    {
+        var quorum = Run("name = a");
+
+        for (var second = 0; second < 200; second++)
+            quorum.WatchWait(TimeSpan.FromSeconds(second), Bootstrap.RemembersGroup);
+
+        _log.ShouldBe("in no group yet", "waited 30 s for its group.*restore a backup");
+    }
+
+    [Fact]
     public void Each_reason_for_a_wait_should_be_logged_once_if_it_lasts()
     {
         var quorum = Run("name = a");

@@ -37,6 +37,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
 
     private readonly Episode _wait = new();
     private readonly Episode _notAdded = new();
+    private readonly Episode _remembered = new();
     private readonly Dictionary<NodeId, Voter> _voters = [];
     private readonly Episode _noMajority = new();
     private readonly Episode _noLeader = new();
@@ -60,6 +61,8 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     {
         if (_wait.IsDue(now, reason, ShortWait))
             log.Info("This node is in no group yet. {0}", reason);
+        if (_remembered.IsDue(now, reason == Bootstrap.RemembersGroup, LongWait))
+            log.Warning("This node has waited {0:0} s for its group. {1}", LongWait.TotalSeconds, reason);
         if (_notAdded.IsDue(now, Bootstrap.IsForExistingGroup(reason) || _notAdded.IsReported, LongWait))
         {
             log.Warning("This node has waited {0:0} s to be added to the group. {1}", LongWait.TotalSeconds, HasSeats
