@@ -12,6 +12,7 @@ internal sealed class Ledger(ActorSystem system)
 {
     /// <summary>Trims the log every few seconds.</summary>
     public static readonly string Settings = $$"""
+        akka.persistence.journal.sql.replay-filter.mode = off
         akka.consensus {
           state-machines.counter = "{{typeof(Counter).FullName}}, {{typeof(Counter).Assembly.GetName().Name}}"
           snapshot-interval = 40, log-tail = 20, trim-interval = 60
