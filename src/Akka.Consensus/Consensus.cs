@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Seats;

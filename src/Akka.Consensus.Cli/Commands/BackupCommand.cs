@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Files;
@@ -39,7 +40,7 @@ internal static class BackupCommand
         var messages = isOutput ? Terminal.Error : Terminal.Out;
         var progress = json ? LineWriter.None : messages;
         var backup = await ClusterQuery.AskAsync(access, (ClusterConnection connection, CancellationToken stop) =>
-            Backup.TakeAsync(new OperatorClient(Requests.Get(connection.System), ClusterQuery.Patience), progress.Line, stop));
+            BackupReader.TakeAsync(new OperatorClient(Requests.Get(connection.System), ClusterQuery.Patience), progress.Line, stop));
         if (stream is null)
             BackupFile.Write(path, backup);
         else

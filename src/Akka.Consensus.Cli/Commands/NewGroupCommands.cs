@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Core.Members;
 

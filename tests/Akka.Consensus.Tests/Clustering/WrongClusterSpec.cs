@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Clustering;
@@ -186,7 +187,7 @@ public sealed class WrongClusterSpec : ClusteredHosts
     private async Task<ConsensusOptions> RestoreAsync(IHost original, bool isDrill)
     {
         await LeaseGate.Of(original.System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
-        var backup = await Backup.TakeAsync(new OperatorClient(Requests.Get(original.System()), Patience), _ => { }, default);
+        var backup = await BackupReader.TakeAsync(new OperatorClient(Requests.Get(original.System()), Patience), _ => { }, default);
         var options = NodeNamed("copy");
         await using var offline = new OfflineNode(TestHost.ConfigurationOf(akka => akka.WithConsensus(options)));
         await offline.RestoreAsync(backup, epoch: 1, isDrill);

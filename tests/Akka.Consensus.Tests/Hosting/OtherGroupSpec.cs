@@ -1,3 +1,4 @@
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Hosting;
@@ -35,7 +36,7 @@ public sealed class OtherGroupSpec : IAsyncLifetime
     [Fact]
     public async Task A_restored_group_should_stop_the_old_one_only_when_it_takes_the_place_of_a_member()
     {
-        var backup = await Backup.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
+        var backup = await BackupReader.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
         await StopAsync(0);
         await using (var offline = new OfflineNode(TestHost.ConfigurationOf(akka => Configure(akka, "pod-0", "restored"))))
             await offline.RestoreAsync(backup, epoch: 1);
@@ -123,7 +124,7 @@ public sealed class OtherGroupSpec : IAsyncLifetime
 
     private async Task RestoreInPlaceOfAsync(int place, bool isDrill)
     {
-        var backup = await Backup.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
+        var backup = await BackupReader.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
         await StopAsync(place);
         await using (var offline = new OfflineNode(TestHost.ConfigurationOf(akka => Configure(akka, $"pod-{place}", "restored"))))
             await offline.RestoreAsync(backup, epoch: 1, isDrill);

@@ -1,3 +1,4 @@
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Members;
@@ -94,7 +95,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         {
             await voter.LockOnceAsync();
             await ConsensusRegister.Get(voter.System).DecideAsync("key", "first").WaitAsync(Patience);
-            BackupFile.Write(file, await Backup.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
+            BackupFile.Write(file, await BackupReader.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
         }
 
         Assert.Contains("restore-from", (await Assert.ThrowsAsync<JournalException>(() => StartAsync(folder: folder))).Message);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Replica;
@@ -32,7 +33,7 @@ public sealed class StateMachineAdminSpec(StateMachineAdminSpec.Voters voters) :
         var (client, source) = (new OperatorClient(Requests.Get(voters.Operator), Patience), new Core.NodeId(TestCluster.IdOf(odd)));
         await Assert.ThrowsAsync<OperationRefusedException>(() => client.AskAsync<BackupChunk>(Core.RoleAddress.Learner(source),
             (id, number) => new FetchBackup(id, number, source, default, new(default, 0)), default));
-        var backup = await Backup.TakeAsync(client, _ => { }, default);
+        var backup = await BackupReader.TakeAsync(client, _ => { }, default);
         Assert.Equal(0, Counter.Read(StateMachineTable.FindCopy(backup.Snapshot, "odd")!.Saved!.Join()));
 
         Assert.True(await _admin.RepairAsync("odd", timeout: Patience));

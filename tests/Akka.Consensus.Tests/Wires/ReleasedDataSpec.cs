@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Akka.Configuration;
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Members;
@@ -107,7 +108,7 @@ public sealed class ReleasedDataSpec : IDisposable
             await AssertStateAsync(voter, hasStateMachines: true);
 
             var file = Path.Combine(_folder, "backup");
-            BackupFile.Write(file, await Backup.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
+            BackupFile.Write(file, await BackupReader.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
             (backup, token) = (BackupFile.Read(file), early.Token.Value);
             Assert.Equal(["cache"], backup.OmittedMaps);
         }

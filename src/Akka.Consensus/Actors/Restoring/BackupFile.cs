@@ -5,7 +5,7 @@ using Akka.Consensus.Serialization;
 using Google.Protobuf;
 using Proto = Akka.Consensus.Serialization.Proto;
 
-namespace Akka.Consensus.Administration;
+namespace Akka.Consensus.Actors.Restoring;
 
 /// <summary>A backup as a file: a line that names the format, a protobuf message, and the SHA-256 of that message.</summary>
 internal static class BackupFile

@@ -1,12 +1,11 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Serialization;
 
-namespace Akka.Consensus.Administration;
+namespace Akka.Consensus.Actors.Restoring;
 
 /// <summary>Reads the journal of one role while its node is stopped, then appends events to it, and stops.</summary>
 internal sealed class OfflineJournal : UntypedPersistentActor

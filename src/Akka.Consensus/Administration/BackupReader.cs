@@ -1,3 +1,4 @@
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
@@ -7,15 +8,9 @@ using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Administration;
 
-/// <summary>The state of a group: all that was complete when the backup began.</summary>
-/// <param name="Membership">The members, and the epoch of the tokens.</param>
-/// <param name="Snapshot">The replicated state at one index.</param>
-/// <param name="Registers">Every decided register, and those that may be.</param>
-internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnlyList<Proposal> Registers)
+/// <summary>Reads the state of a running group.</summary>
+internal static class BackupReader
 {
-    /// <summary>The group's maps that this backup does not hold, because their strategy is not Paxos.</summary>
-    public IReadOnlyList<string> OmittedMaps { get; init; } = [];
-
     /// <summary>Takes a backup of a running group. It reads from followers, unless no majority answers without the leader.</summary>
     public static async Task<Backup> TakeAsync(OperatorClient client, Action<string> progress, CancellationToken cancellation)
     {

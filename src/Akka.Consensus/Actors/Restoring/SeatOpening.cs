@@ -1,9 +1,8 @@
 using Akka.Actor;
-using Akka.Consensus.Administration;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Seats;
 
-namespace Akka.Consensus;
+namespace Akka.Consensus.Actors.Restoring;
 
 /// <summary>What happens between the take of a seat and the start of its roles.</summary>
 internal static class SeatOpening

@@ -8,7 +8,7 @@ using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Journal;
 using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
 
-namespace Akka.Consensus.Administration;
+namespace Akka.Consensus.Actors.Restoring;
 
 /// <summary>What a stopped node has.</summary>
 /// <param name="Acceptor">Its log.</param>
