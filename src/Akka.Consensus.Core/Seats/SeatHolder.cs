@@ -76,6 +76,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public bool IsLastVoter => Phase == SeatPhase.Held && Node.Membership.Voters is [var only] && only == Seat!.Id
         && Peers.Any(seat => seat.IsStopping);
 
+    /// <summary>Whether this is the only voter, and another process that is stopping still needs it to close its session.</summary>
+    public bool MustStopLast => Phase == SeatPhase.Held && Node.Membership.Voters is [var only] && only == Seat!.Id
+        && Peers.Any(seat => seat.IsStopping);
+
     public static SeatHolder Create(long process, SeatSettings settings)
     {
         var rows = new RowCheck();

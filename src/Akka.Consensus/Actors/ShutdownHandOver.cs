@@ -25,6 +25,17 @@ internal static class ShutdownHandOver
 
         Add(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-hand-over", () => HandOverAsync(consensus, guardian));
 
+        // If all replicas stop together, a session that stayed open would delay their next start until it has expired.
+        if (consensus.Seat is not null)
+        {
+            Add(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-stop-last", async () =>
+            {
+                var end = Clock.Now + shutdown.Timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown) * 0.9;
+                while (Clock.Now < end && consensus.Seat.Read(holder => holder.MustStopLast))
+                    await Task.Delay(PollInterval).ConfigureAwait(false);
+            });
+        }
+
         // The entities have moved by now. The acceptor's transactions are handed over when the group replaces this voter.
         Add(CoordinatedShutdown.PhaseClusterLeave, "consensus-hand-over-transactions", async () =>
         {
@@ -68,7 +79,8 @@ internal static class ShutdownHandOver
 
     // The table of seats shows a process seconds before its node can greet the leader.
     private static bool MustWait(Consensus consensus) => consensus is { Settings.Name.Length: > 0, Failed.IsCompleted: false }
-        && (consensus.View.StopAdvice == Advice.Wait || consensus.Seat?.Read(holder => holder.ExpectsLearner) == true);
+        && (consensus.View.StopAdvice == Advice.Wait
+            || consensus.Seat?.Read(holder => holder.ExpectsLearner || holder.MustStopLast) == true);
 
     private static async Task HandOverAsync(Consensus consensus, IActorRef guardian)
     {
