@@ -91,6 +91,17 @@ public sealed class DowningRuleSpec
         Assert.Contains(held, taken => taken.Name == ClusterLocks.Downed(Other.Id));
     }
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_successor_should_prove_the_exit_of_a_member_only_on_disks(bool hasSeats, bool isDowned)
+    {
+        _rule = new DowningRule(Self with { Node = Voter }, Settings with { HasSeats = hasSeats });
+        List<HeldLock> held = [new(ClusterLocks.Member(Other.Id), default, default, "", Waiting: 0) { Value = "Up voter" }];
+
+        Assert.Equal(isDowned, Run(Other, MemberHealth.Healthy, held).Any(step => step.Outcome is DownMember));
+    }
+
     private int? SecondOfDowning(MemberHealth health) =>
         Run(Other, health, []).FirstOrDefault(step => step.Outcome is DownMember down && down.Id == Other.Id).Second;
 

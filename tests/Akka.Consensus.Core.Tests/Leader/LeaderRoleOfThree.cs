@@ -17,6 +17,9 @@ internal sealed class LeaderRoleOfThree
 
     public static readonly ClientId Client = new("client");
 
+    /// <summary>The Unix time at which <see cref="Now"/> was zero.</summary>
+    public static readonly TimeSpan Epoch = TimeSpan.FromSeconds(1_800_000_000);
+
     private readonly Effects _effects = new();
 
     public LeaderRoleOfThree(GroupSettings? limits = null, params ILeaderWatch[] further)
@@ -26,7 +29,10 @@ internal sealed class LeaderRoleOfThree
         var proposer = new Proposer(Members[0], quorum, settings);
         Role = new LeaderRole(Members[0], quorum, settings, new BallotLeaderElection(Members[0], quorum, settings.ElectionTimeout),
             proposer, new ProposalDeduplicator(proposer), [new SessionMonitor(), new DelayMonitor(), .. further], new HandOver(settings),
-                new ReadIndexQueue(settings));
+                new ReadIndexQueue(settings))
+        {
+            WallClock = settings.HasSeats ? () => Epoch + Now : null,
+        };
         Role.Recover(new ProposerCheckpoint(0, [.. Members.Select(m => new KnownJournal(m, default))]));
         Receive(RoleAddress.Acceptor(Members[0]), new VotingStatus(IsAdmitted: true));
     }

@@ -66,7 +66,7 @@ public sealed class MembershipSpec
     [Fact]
     public void A_journal_or_snapshot_of_a_later_level_should_say_which_version_it_needs()
     {
-        var later = Founded with { Level = Versions.Current + 1 };
+        var later = Founded with { Level = Versions.Newest + 1 };
         var state = new AcceptorState(A, Founded.ToQuorum(), incarnation: 1);
         Action[] reads =
         [

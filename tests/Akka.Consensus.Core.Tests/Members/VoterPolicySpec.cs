@@ -41,6 +41,30 @@ public sealed class VoterPolicySpec
     public void Voters_should_follow_the_size_the_zones_and_the_names(int most, string voters, string spares, string? next) =>
         Assert.Equal(next, Text(new VoterPolicy(3, most).Improve(Parse(voters), Parse(spares))));
 
+    [Theory]
+    [InlineData("0 1! 2!", "", "0")]
+    [InlineData("0 1! 2?", "", "0")]
+    [InlineData("0 1! 2-", "", "0")]
+    [InlineData("0! 1! 2!", "", "1")]
+    [InlineData("0! 1! 2!", "3", "3")]
+    [InlineData("0! 1! 2!", "3 4", "034")]
+    [InlineData("0! 1! 2!", "3 4 5", "345")]
+    [InlineData("1!", "2 3", "2")]
+    [InlineData("1!", "", null)]
+    [InlineData("0 1 2!", "", null)]
+    [InlineData("0 1 2-", "", null)]
+    [InlineData("0? 1 2+", "", null)]
+    public void With_seats_voters_that_stop_should_leave_one_rather_than_no_quorum(string voters, string spares, string? next) =>
+        Assert.Equal(next, Text(new SeatVoterPolicy(new NodeId("1"), 3, 3).Replace(Parse(voters), Parse(spares))));
+
+    [Theory]
+    [InlineData(3, "0", "1", null)]
+    [InlineData(3, "0", "1* 2*", "012")]
+    [InlineData(5, "0", "1 2 3", "012")]
+    [InlineData(3, "0 1 2 3 4", "", "012")]
+    public void With_seats_the_number_of_voters_should_stay_odd(int wanted, string voters, string spares, string? next) =>
+        Assert.Equal(next, Text(new SeatVoterPolicy(new NodeId("0"), wanted, wanted).Improve(Parse(voters), Parse(spares))));
+
     [Fact]
     public void Improvements_should_come_to_an_end_with_even_zones() => Gen.Char["abc"].Array[5, 10].SampleSeeded(zones =>
     {

@@ -110,6 +110,7 @@ public sealed class MembershipWireSpec
         new AcceptorCheckpoint(new Genesis(A, [], 1), 2, Ballot, Ballot, Index, new Fingerprint(1), [], Index) { Membership = Membership },
         new AcceptorCheckpoint(new Genesis(A, [], 1), 2, Ballot, Ballot, Index, new Fingerprint(1), [], Index) { IsAdmitted = false },
         Snapshot.Of(Index, new Fingerprint(1), MembershipCodec.ToBytes(Membership)),
+        new Appended(Ballot, Index, [new RaiseTokens(BeginEpoch.MaxFloor)], Index),
     ];
 
     [Fact]
