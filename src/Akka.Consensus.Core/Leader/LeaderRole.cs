@@ -57,7 +57,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     public long? ResetFloor { private get; set; }
 
     /// <summary>If set, each ballot begins with <see cref="RaiseTokens"/>. It returns the Unix time.</summary>
-    public Func<TimeSpan>? WallClock { private get; init; }
+    public Func<TimeSpan>? WallClock { private get; set; }
 
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;

@@ -7,6 +7,7 @@ using Akka.Consensus.Simulation.Log.Hostile;
 using Akka.Consensus.Simulation.Log.Runs;
 using Akka.Consensus.Simulation.Members;
 using Akka.Consensus.Simulation.Registers;
+using Akka.Consensus.Simulation.Seats;
 using Akka.Consensus.Simulation.Together;
 using Akka.Consensus.Simulation.Transactions;
 using Akka.Consensus.Simulation.Transactions.Requests;
@@ -55,6 +56,8 @@ internal static class CommandTree
             "Changes the members under load, and restores lost groups, in many seeds; fails on a violation");
         AddCampaign(new SubjectCommands(new DowningSubject(), output),
             "Runs the downing rule of an Akka cluster under crashes and dead links, in many seeds; fails on a violation");
+        AddCampaign(new SubjectCommands(new SeatsSubject(), output),
+            "Takes and holds seats in a faulty database, and scales groups on them, in many seeds; fails on a violation");
         root.Add(OraclesCommand.Create(subjects, output));
         return root;
 

@@ -107,6 +107,15 @@ internal static class OracleRules
         ["R11"] = "voters change one at a time, and not for a quick restart; only a later incarnation removes one; the number of voters "
             + "changes only when the running nodes agree on it",
 
+        // Seats
+        ["H1"] = "at most one process has a valid hold on a seat",
+        ["H2"] = "a process trusts only a row that once was the last row of the table of seats",
+        ["H3"] = "a holder reads every write that counts, and a snapshot at least as new as the last one that counts",
+        ["H4"] = "a write or snapshot counts only if it was stored while its process had the seat",
+        ["H5"] = "after a failed statement, a process writes nothing to a journal that lacks rows on which it has relied",
+        ["H6"] = "only one id may ever bootstrap",
+        ["H7"] = "a journal is discarded only if the group has removed its id, and no transaction can need it",
+
         // Limits
         ["B1"] = "nothing that an input can make grow exceeds its limit",
         ["B2"] = "nothing is proposed twice in a ballot",

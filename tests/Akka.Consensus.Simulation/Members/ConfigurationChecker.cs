@@ -72,6 +72,13 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     /// <summary>These nodes belong to another group, and are not checked.</summary>
     public void Ignore(IEnumerable<Node> nodes) => _ofOldGroup.UnionWith(nodes.Select(n => n.Id));
 
+    /// <summary>The journals of these nodes return to an earlier moment, so the log that is known here no longer binds them.</summary>
+    public void Abandon(IEnumerable<Node> nodes)
+    {
+        Ignore(nodes);
+        Applied = 0;
+    }
+
     /// <summary>Whether a node belongs to the group that is checked.</summary>
     public bool IsChecked(Node node) => !_ofOldGroup.Contains(node.Id);
 

@@ -118,7 +118,7 @@ internal sealed class MembersCluster : Observer
     {
         if (role.Core is not Acceptor acceptor)
             return;
-        role.Node.Stamp = Stamp.Of(acceptor.Membership);
+        role.Node.Stamp = Stamp.Of(acceptor.Membership, Plan.Group.Format);
         AcceptorStepped?.Invoke(role.Node, acceptor);
     }
 

@@ -80,7 +80,7 @@ public sealed class StructureSpec
             ["Log", "Registers"],
             ["Transactions"],
             ["Together", "Members", "Downing"],
-            ["Exploration"],
+            ["Exploration", "Seats"],
             ["Campaigns"],
             ["Commands"]));
 

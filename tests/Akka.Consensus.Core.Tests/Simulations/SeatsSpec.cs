@@ -1,0 +1,15 @@
+using Akka.Consensus.Simulation.Seats;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.Simulations;
+
+/// <summary>Seats in a faulty database, and groups that scale on them.</summary>
+public sealed class SeatsSpec() : SubjectSpec(new SeatsSubject(), seeds: 300)
+{
+    public static TheoryData<string> Mutants => [.. new SeatsSubject().Mutants.Select(m => m.Name)];
+
+    [Theory(DisplayName = "Each mutant should be caught by its designated oracle within its seed budget")]
+    [Trait("Tier", "gate")]
+    [MemberData(nameof(Mutants))]
+    public void The_simulator_should_catch_each_known_wrong_variant(string name) => Catch(name);
+}

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Simulation.Members;
+
+namespace Akka.Consensus.Simulation.Seats;
+
+internal enum GroupFlaw
+{
+    None,
+    EverySeatBootstraps,
+    TokensNotRaised,
+    PolicyOfDisks,
+    GrowsOneByOne,
+    NeverGrows,
+    ShrinksForACrash,
+}
+
+/// <summary>The cores of a <see cref="SeatedGroupRun"/>, possibly with a flaw.</summary>
+internal sealed class SeatedGroupCores(GroupFlaw flaw = GroupFlaw.None) : MembersCores
+{
+    private static readonly TimeSpan StartOfTheRun = TimeSpan.FromSeconds(1_800_000_000);
+
+    public NodeId Founder { get; set; }
+
+    public Schedule? Schedule { get; set; }
+
+    public override Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
+        new SeatBootstrap(self, template.Voters, timeout, isFounder: self == Founder || flaw == GroupFlaw.EverySeatBootstraps);
+
+    public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
+        IReadOnlyList<ILeaderWatch> machines)
+    {
+        // The wall clocks differ by up to 2 s, which is less than a restore takes.
+        var offset = TimeSpan.FromSeconds(self.Value[^1] % 3);
+        var role = base.NewLeaderRole(self, quorum, settings, proposer, machines);
+        if (flaw != GroupFlaw.TokensNotRaised)
+            role.WallClock = () => StartOfTheRun + offset + TimeSpan.FromMicroseconds(Schedule!.Now);
+        return role;
+    }
+
+    public override Autopilot NewAutopilot(Roster roster, GroupSettings settings) => flaw switch
+    {
+        GroupFlaw.PolicyOfDisks => new(roster, settings with { HasSeats = false }),
+        GroupFlaw.None => new(roster, settings),
+        _ => new(roster, settings) { Policy = new WrongPolicy(roster, flaw) },
+    };
+
+    private sealed class WrongPolicy(Roster roster, GroupFlaw flaw) : SeatVoterPolicy(roster.Self, roster.Voters, roster.Voters)
+    {
+        public override ImmutableArray<NodeId>? Replace(List<Candidate> voters, List<Candidate> spares) =>
+            flaw == GroupFlaw.ShrinksForACrash && voters.Exists(voter => voter.Availability == Availability.Lost)
+                ? [roster.Self]
+                : base.Replace(voters, spares);
+
+        protected override int StepTowards(int wanted, int voters, int spares) => flaw switch
+        {
+            GroupFlaw.GrowsOneByOne => voters + 1,
+            GroupFlaw.NeverGrows => voters,
+            _ => base.StepTowards(wanted, voters, spares),
+        };
+    }
+}

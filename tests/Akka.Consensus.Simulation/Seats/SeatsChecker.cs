@@ -1,0 +1,191 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Seats;
+
+/// <summary>What the nodes have relied on. A restore takes it back together with the database. Immutable.</summary>
+internal sealed record SeatHistory
+{
+    /// <summary>Each row that was the last one of the table of seats.</summary>
+    public ImmutableList<SeatTable> Tables { get; init; } = [SeatTable.Empty];
+
+    /// <summary>The last counted batch of each id and stream.</summary>
+    public ImmutableDictionary<(NodeId Id, string Stream), RowBatch> Rows { get; init; } = [];
+
+    /// <summary>How new each id's last counted snapshot is.</summary>
+    public ImmutableDictionary<NodeId, long> Snapshots { get; init; } = [];
+
+    public NodeId? Founder { get; init; }
+}
+
+/// <summary>Checks the rules of seats against the database, which the processes see only in part.</summary>
+internal sealed class SeatsChecker(SeatsRun run)
+{
+    public const string OneHolder = "H1";
+    public const string Original = "H2";
+    public const string ReadsAll = "H3";
+    public const string Fenced = "H4";
+    public const string NoGap = "H5";
+    public const string OneFounder = "H6";
+    public const string Kept = "H7";
+
+    // The content at the moment when a process lost its seat, or released it.
+    private readonly Dictionary<long, DatabaseContent> _fences = [];
+
+    public SeatHistory History { get; set; } = new();
+
+    /// <summary>When the database was restored under running processes; null if it was not, or they have all been stopped since.</summary>
+    public long? RestoredAt { get; set; }
+
+    public SeatTable Table => History.Tables[^1];
+
+    private World World => run.World;
+
+    public void Changed(Statement statement, DatabaseContent before)
+    {
+        if (statement is InsertRows { Batch: var batch })
+        {
+            if (batch.Last < before[batch.Stream].Tombstone)
+                World.Probes.Hit(batch.Stream == SeatTable.Stream ? SeatsProbe.DeletedTableWasInsertedAgain : SeatsProbe.TrimmedRowWasInserted);
+            if (batch.Stream == SeatTable.Stream && batch.First == Table.Next)
+                Advance(SeatTable.Parse(batch.First, batch.Rows[0]));
+        }
+        else if (statement is StoreSnapshot or DeleteOlderSnapshots)
+        {
+            foreach (var seat in Table.Seats)
+                CheckSnapshot(seat, run.Database.Content);
+        }
+    }
+
+    /// <summary>A procedure has run up to its next statement, or to its end.</summary>
+    public void Stepped(SeatProcess process, Statement? next)
+    {
+        var (holder, seen) = (process.Holder, process.Holder.View.Table);
+        if (next is ReadHighest && (seen.Number > Table.Number || !seen.Seats.SequenceEqual(History.Tables[(int)seen.Number].Seats)))
+            Violate(Original, $"{process.Name} trusts a row {seen.Number} that never was the table of seats");
+        if (process.HasHold)
+            CheckHold(process);
+        if (holder is { Phase: SeatPhase.Held, IsFounder: true, Seat.Id: var id })
+        {
+            if (History.Founder is null)
+                History = History with { Founder = id };
+            else if (History.Founder != id)
+                Violate(OneFounder, $"{id} may bootstrap, and so might {History.Founder}");
+        }
+
+        if (next is InsertRows { Batch.Stream: not SeatTable.Stream and var stream } && process.FailedAt > RestoredAt
+            && process.LastOf(stream) > Math.Max(holder.Seat!.RowBase, run.Database.Content[stream].Highest))
+            World.Violate(NoGap, $"{process.Name} writes to {stream} after a failure, although row {process.LastOf(stream)} is missing");
+    }
+
+    public void Recovered(SeatProcess process, DatabaseContent read)
+    {
+        var seat = process.Holder.Seat!;
+
+        // A process that has lost its seat again may read before its successor writes. Nothing that it does counts.
+        if (_fences.ContainsKey(process.Id))
+            return;
+        foreach (var stream in new[] { seat.Prefix + SeatProcess.LogStream, seat.Prefix + SeatProcess.TransactionStream })
+        {
+            if (History.Rows.TryGetValue((seat.Id, stream), out var batch) && !read[stream].Includes(batch))
+                Violate(ReadsAll, $"{process.Name} has not read row {batch.Last} of {stream}, which counts");
+        }
+
+        CheckSnapshot(seat, read);
+    }
+
+    public void Counted(SeatProcess process, RowBatch batch)
+    {
+        if (_fences.TryGetValue(process.Id, out var fence) && !fence[batch.Stream].Includes(batch))
+            Violate(Fenced, $"{process.Name} counts row {batch.Last} of {batch.Stream}, which was stored after it had lost the seat");
+        var key = (process.Holder.Seat!.Id, batch.Stream);
+        if (batch.Last > (History.Rows.GetValueOrDefault(key)?.Last ?? 0))
+            History = History with { Rows = History.Rows.SetItem(key, batch) };
+    }
+
+    public void Saved(SeatProcess process, long age)
+    {
+        var seat = process.Holder.Seat!;
+        if (_fences.TryGetValue(process.Id, out var fence) && AgeOf(seat, fence) < age)
+            Violate(Fenced, $"{process.Name} counts a snapshot that was stored after it had lost the seat");
+        if (age > History.Snapshots.GetValueOrDefault(seat.Id))
+            History = History with { Snapshots = History.Snapshots.SetItem(seat.Id, age) };
+    }
+
+    /// <summary>The process is about to release its seat and exit.</summary>
+    public void Ends(SeatProcess process)
+    {
+        foreach (var (_, probe) in SeatsProbes.ByLoss.Where(p => process.Holder.Loss?.Contains(p.Words, StringComparison.Ordinal) == true))
+            World.Probes.Hit(probe);
+    }
+
+    private static long AgeOf(Seat seat, DatabaseContent content) =>
+        content[seat.Prefix + SeatProcess.LogStream].LatestSnapshot is { } latest ? BitConverter.ToInt64(latest) : 0;
+
+    private void CheckSnapshot(Seat seat, DatabaseContent content)
+    {
+        if (AgeOf(seat, content) < History.Snapshots.GetValueOrDefault(seat.Id))
+            Violate(ReadsAll, $"the latest snapshot of {seat.Id} is older than one that counts");
+    }
+
+    private void CheckHold(SeatProcess process)
+    {
+        foreach (var other in run.Processes.Where(other => other != process && other.Holder.Seat?.Index == process.Holder.Seat!.Index))
+        {
+            if (other.HasHold && !World.IsExcused(Excuse.ClockHasStopped, MayBeBehind(other) || MayBeBehind(process)))
+                Violate(OneHolder, $"{process.Name} and {other.Name} both hold {process.Holder.Seat!.Name}");
+        }
+
+        // A hold from before the stop has run out after that time.
+        bool MayBeBehind(SeatProcess holder) => World.Schedule.Now < holder.ClockResumesAt + run.Wait;
+    }
+
+    private void Advance(SeatTable next)
+    {
+        foreach (var (before, after) in Table.Seats.Zip(next.Seats))
+        {
+            if (!before.IsFree && before.Holder != after.Holder)
+                _fences[before.Holder] = run.Database.Content;
+            if (before.Id != after.Id)
+                CheckDiscard(before);
+            else if (after.IsRemoved && after.TakenIn == next.Number)
+                World.Probes.Hit(SeatsProbe.RemovedSeatWasTakenForItsTransactions);
+        }
+
+        // A process may lose a seat before it has learned of its take, and then take another.
+        foreach (var seat in next.Seats)
+            _fences.Remove(seat.Holder);
+        History = History with { Tables = History.Tables.Add(next) };
+        World.Trace.Note("table", $"{next.Number}: voters {string.Join(' ', next.Voters)}; {string.Join("; ", next.Seats.Select(Describe))}");
+    }
+
+    private void CheckDiscard(Seat seat)
+    {
+        World.Probes.Hit(SeatsProbe.SeatGotANewId);
+        var hasTransactions = History.Rows.ContainsKey((seat.Id, seat.Prefix + SeatProcess.TransactionStream));
+        if (!run.Group.Membership.Retired.Contains(seat.Id))
+            Violate(Kept, $"the journal of {seat.Id} is discarded, although the group has not removed it");
+        else if (hasTransactions && !seat.IsHandedOver && !seat.IsDamaged)
+            Violate(Kept, $"the journal of {seat.Id} is discarded with its transactions");
+    }
+
+    private string Describe(Seat seat)
+    {
+        (bool Applies, string Text)[] marks =
+        [
+            (true, $"{seat.Id} {NameOf(seat.Holder)}"), (seat.ChallengedIn != 0, "challenged"), (seat.IsStopping, "stopping"),
+            (seat.Successor != 0, $"for {NameOf(seat.Successor)}"), (seat.IsRemoved, "removed"), (seat.IsDamaged, "damaged"),
+        ];
+        return string.Join(' ', marks.Where(mark => mark.Applies).Select(mark => mark.Text));
+
+        string NameOf(long process) => process == 0 ? "free" : run.Names[process];
+    }
+
+    private void Violate(string rule, string what)
+    {
+        if (!World.IsExcused(Excuse.DatabaseWasRestoredUnderHolders, RestoredAt is not null))
+            World.Violate(rule, what);
+    }
+}
