@@ -208,7 +208,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
                 table = _upkeep.Next(table, table.Seats[Seat!.Index], Node);
                 if (!_upkeep.MustRestart)
                     return table;
-                End($"The group has no quorum, and a voter's seat is free. Restart this process, which holds {Seat.Name}, to take it.");
+                End($"The group needs a holder on a free voter's seat. Restart this process, which holds {Seat.Name}, to take it.");
                 break;
         }
 

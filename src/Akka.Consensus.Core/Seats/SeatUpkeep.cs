@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Core.Seats;
@@ -58,12 +59,22 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
             table = reported;
 
         _lacksQuorumSince = Since(_lacksQuorumSince, node is { LacksQuorum: true, IsStopping: false });
-        _misplacedSince = Since(_misplacedSince, _lacksQuorumSince is not null && !reported.Voters.Contains(own.Id)
-            && !reported.IsMajority(seat => !seat.IsFree) && reported.OfVoters.Any(seat => seat is { IsFree: true, IsDamaged: false }));
+        var blocksQuorum = _lacksQuorumSince is not null && LacksHolders(reported, reported.Voters);
+
+        // Until a change of voters is complete, no node is added and no vote is handed over.
+        var blocksChange = !node.IsStopping && !reported.Former.Contains(own.Id) && LacksHolders(reported, reported.Former);
+        _misplacedSince = Since(_misplacedSince, !reported.Voters.Contains(own.Id) && (blocksQuorum || blocksChange));
         if (!view.HasWaited(_lacksQuorumSince) || view.Now - _challengedAt < 3 * settings.Patience)
             return table;
         _challengedAt = view.Now;
         return table.Challenging(table.Needed.Where(seat => seat.Index != own.Index));
+    }
+
+    /// <summary>Whether no majority of some voters' seats is held, and one of them could be taken.</summary>
+    private static bool LacksHolders(SeatTable table, ImmutableArray<NodeId> voters)
+    {
+        var seats = table.Seats.Where(seat => voters.Contains(seat.Id)).ToList();
+        return 2 * seats.Count(seat => !seat.IsFree) <= voters.Length && seats.Exists(seat => seat is { IsFree: true, IsDamaged: false });
     }
 
     private TimeSpan? Since(TimeSpan? since, bool holds) => holds ? since ?? view.Now : null;

@@ -26,7 +26,7 @@ internal static class SeatsProbes
     [
         ("was given up", SeatsProbe.HolderLearnedOfItsTakeover),
         ("not available after all", SeatsProbe.ReservationWasInVain),
-        ("a voter's seat is free", SeatsProbe.LearnerRestartedForAVotersSeat),
+        ("free voter's seat", SeatsProbe.LearnerRestartedForAVotersSeat),
         ("older table", SeatsProbe.OlderTableWasNoticed),
         ("lacks the last rows", SeatsProbe.MissingRowsWereNoticed),
     ];
