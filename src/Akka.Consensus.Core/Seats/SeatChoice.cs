@@ -16,7 +16,8 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
     /// <summary>Finds out whether the removed seat that would be taken may have unfinished transactions.</summary>
     public IEnumerable<Statement> Inspect(Outcome outcome)
     {
-        if (FindSpare(view.WithoutSilent(process)) is not { } seat || !NeedsInspection(seat))
+        // A silent holder can still write, until a row has freed its seat.
+        if (FindSpare(view.Table) is not { } seat || !NeedsInspection(seat))
             yield break;
         var hasRows = false;
         foreach (var stream in settings.TransactionStreams)
