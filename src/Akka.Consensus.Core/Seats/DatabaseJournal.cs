@@ -49,8 +49,13 @@ internal class DatabaseJournal(RowCheck rows, SeatHolder? holder)
         yield return store;
         foreach (var statement in rows.HasFailed(store, outcome) ? [] : ConfirmSnapshot(outcome))
             yield return statement;
-        if (!outcome.HasFailed)
-            yield return new DeleteOlderSnapshots(stream, store.Number);
+        if (outcome.HasFailed)
+            yield break;
+
+        // The snapshot counts even if this fails.
+        var delete = new DeleteOlderSnapshots(stream, store.Number);
+        yield return delete;
+        rows.HasFailed(delete, new Outcome());
     }
 
     /// <summary>Rule 3: a successor takes the seat before it reads, so it reads all rows from before this confirmation.</summary>
@@ -63,10 +68,12 @@ internal class DatabaseJournal(RowCheck rows, SeatHolder? holder)
     private IEnumerable<Statement> Attempt(Queue<RowBatch> unwritten, bool isRetry, Outcome attempt, Outcome outcome)
     {
         attempt.Failure = null;
-        foreach (var statement in rows.IsDue ? Confirm(attempt) : [])
-            yield return statement;
-        for (; !attempt.HasFailed && unwritten.TryPeek(out var batch); isRetry = false)
+        for (; unwritten.TryPeek(out var batch); isRetry = false)
         {
+            foreach (var statement in rows.IsDue ? Confirm(attempt) : [])
+                yield return statement;
+            if (attempt.HasFailed)
+                yield break;
             var highest = new ReadHighest(batch.Stream);
             if (isRetry)
                 yield return highest;
@@ -87,7 +94,7 @@ internal class DatabaseJournal(RowCheck rows, SeatHolder? holder)
             rows.Count(batch.Stream, unwritten.Dequeue().Last);
         }
 
-        foreach (var statement in attempt.HasFailed ? [] : ConfirmRows(attempt))
+        foreach (var statement in ConfirmRows(attempt))
             yield return statement;
     }
 }

@@ -239,7 +239,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         // Losing the race for a number is no failure of the database.
         if (!outcome.HasFailed && view.Table.Number < next.Next)
             rows.HasFailed(insert, outcome);
-        if (insert.Failure is null && next.Next % SeatView.KeptRows == 0)
-            yield return new DeleteRows(SeatTable.Stream, upTo: next.Next - SeatView.KeptRows);
+        if (insert.Failure is not null || next.Next % SeatView.KeptRows != 0)
+            yield break;
+        var trim = new DeleteRows(SeatTable.Stream, upTo: next.Next - SeatView.KeptRows);
+        yield return trim;
+        rows.HasFailed(trim, new Outcome());
     }
 }

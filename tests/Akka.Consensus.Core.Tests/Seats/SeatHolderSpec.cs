@@ -1,0 +1,117 @@
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Simulation.Seats;
+using Xunit;
+using Outcome = Akka.Consensus.Core.Seats.Outcome;
+
+namespace Akka.Consensus.Core.Tests.Seats;
+
+/// <summary>The orders of events that the campaign <c>seats</c> reaches only once in a thousand seeds, or less.</summary>
+public sealed class SeatHolderSpec
+{
+    private const long Other = 9;
+
+    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(20);
+
+    private readonly SeatHolder _holder = SeatHolder.Create(1, new SeatSettings(Wait, 0.01) { TransactionStreams = ["commit"] });
+    private DatabaseContent _content = DatabaseContent.Empty;
+    private TimeSpan _now;
+
+    private SeatTable Table => _holder.View.Table;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_learner_should_restart_if_a_change_of_voters_needs_a_free_seat(bool isChanging)
+    {
+        TakeSpareSeat();
+        var former = Seat.Create(index: 2, generation: 0, Other, Table.Next);
+
+        Change(Table.With(former) with { Former = isChanging ? [former.Id] : [] });
+        Poll(Wait);
+
+        Assert.Equal(isChanging ? SeatPhase.Ended : SeatPhase.Held, _holder.Phase);
+    }
+
+    [Fact]
+    public void A_removed_seat_should_be_searched_for_transactions_only_after_its_holder_has_lost_it()
+    {
+        var removed = Seat.Create(index: 1, generation: 0, Other, row: 1).TakenBy(Other + 1, Wait, row: 1).Challenged(1);
+        Change(WithVoter().With(removed with { IsRemoved = true }));
+        Poll(TimeSpan.FromSeconds(1));
+        Change(Table.With(Table.Seats[0] with { AnsweredIn = Table.Next }));
+        for (var end = _now + Wait; _now < end; _now += TimeSpan.FromSeconds(1))
+            Execute(_holder.View.Read(new Outcome()));
+
+        // The silent holder can still store a transaction, until a row frees its seat.
+        Execute(_holder.Step(), before: statement =>
+        {
+            if (statement is InsertRows)
+                _content = _content.After(new InsertRows(new RowBatch(removed.Prefix + "commit", 1, [[1]])))!;
+        });
+        Poll(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(removed.Id, _holder.Seat?.Id);
+    }
+
+    [Fact]
+    public void A_failed_deletion_of_snapshots_should_make_a_check_of_the_rows_due()
+    {
+        TakeSpareSeat();
+
+        Execute(new DatabaseJournal(_holder.Rows, _holder).Save("log", [1], new Outcome()),
+            before: statement => statement.Failure = statement is DeleteOlderSnapshots ? "away" : null);
+
+        Assert.True(_holder.Rows.IsDue);
+    }
+
+    [Fact]
+    public void A_write_should_check_the_rows_again_if_another_statement_fails_between_its_batches()
+    {
+        TakeSpareSeat();
+        var outcome = new Outcome();
+
+        Execute(new DatabaseJournal(_holder.Rows, _holder).Write([new("a", 1, [[1]]), new("b", 1, [[1]])], outcome), before: statement =>
+        {
+            if (statement is not InsertRows { Batch.Stream: "a" })
+                return;
+            _holder.Rows.Count("b", 5);
+            _holder.Rows.Doubt();
+        });
+
+        Assert.Equal((true, 0), (outcome.HasFailed, _content["b"].Highest));
+    }
+
+    private static SeatTable WithVoter()
+    {
+        var voter = Seat.Create(index: 0, generation: 0, Other, row: 1).TakenBy(Other, 10 * Wait, row: 1);
+        return SeatTable.Empty.With(voter) with { Voters = [voter.Id] };
+    }
+
+    private void TakeSpareSeat()
+    {
+        Change(WithVoter());
+        Poll(TimeSpan.FromSeconds(1));
+        Change(Table.With(Table.Seats[0] with { AnsweredIn = Table.Next, ChallengedIn = 0 }));
+        Poll(TimeSpan.FromSeconds(2));
+        Assert.Equal((SeatPhase.Held, 1), (_holder.Phase, _holder.Seat?.Index));
+    }
+
+    /// <summary>Another process writes the table.</summary>
+    private void Change(SeatTable next) => _content = _content.After(new InsertRows(new(SeatTable.Stream, next.Next, [next.ToRow()])))!;
+
+    private void Poll(TimeSpan time)
+    {
+        for (var end = _now + time; _now < end; _now += TimeSpan.FromSeconds(1))
+            Execute(_holder.Step());
+    }
+
+    private void Execute(IEnumerable<Statement> procedure, Action<Statement>? before = null)
+    {
+        foreach (var statement in procedure)
+        {
+            before?.Invoke(statement);
+            (statement.SentAt, statement.AnsweredAt, _content) = (_now, _now, _content.After(statement)!);
+            _content.Answer(statement);
+        }
+    }
+}
