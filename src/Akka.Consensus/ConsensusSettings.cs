@@ -70,7 +70,8 @@ public sealed class ConsensusSettings
         {
             Release = ProductVersion.Version,
             HasSeats = Journal.InDatabase,
-            MayBootstrap = Name.Length > 0 && !Join && (BootstrapNodes.IsEmpty || BootstrapNodes.Contains(Name)),
+            MayBootstrap = Name.Length > 0 && !Join && !Journal.InDatabase
+                && (BootstrapNodes.IsEmpty || BootstrapNodes.Contains(Name)),
             ElectionTimeout = Positive(config, "election-timeout"),
             SwapsUnresponsiveVoters = swaps,
             AutoReplaceAfter = swaps || SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false

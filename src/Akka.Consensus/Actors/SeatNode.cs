@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.Seats;
@@ -17,7 +16,6 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
 
     private readonly ILoggingAdapter _log = system.ConsensusLog("seat");
     private readonly Episode _failure = new();
-    private Dictionary<NodeId, NodeAddress> _peers = [];
     private TimeSpan? _progressAt;
 
     public NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
@@ -57,22 +55,22 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
 
     private void Meet(List<Seat> seats)
     {
-        var peers = new Dictionary<NodeId, NodeAddress>();
-        foreach (var seat in seats)
+        var found = new List<NodeAddress>();
+
+        // While this process waits, its own id still runs elsewhere.
+        foreach (var seat in seats.Where(seat => seat.Id != consensus.Settings.NodeId))
         {
             if (!NodeAddress.TryParse(seat.Address, out var address) || !address.HasGlobalScope)
                 continue;
-            peers[seat.Id] = address;
+            found.Add(address);
             Peers.Routes.Gates.Contacts!.Add(address);
+            Peers.AddJoined(seat.Id);
 
             // A seat's former holder may still be a member of the cluster, so the table decides where its node runs.
-            if (_peers.GetValueOrDefault(seat.Id) == address)
-                continue;
-            Peers.AddJoined(seat.Id);
-            Peers.Add(seat.Id, address);
+            if (Peers.Find(seat.Id) != address)
+                Peers.Add(seat.Id, address);
         }
 
-        _peers = peers;
-        Peers.Discovery.Found = new FoundPeers([.. peers.Values], Search.Complete);
+        Peers.Discovery.Found = new FoundPeers([.. found], Search.Complete);
     }
 }

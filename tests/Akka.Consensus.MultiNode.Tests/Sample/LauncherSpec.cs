@@ -38,4 +38,29 @@ public sealed class LauncherSpec
         LoggedProcess Launch() => LoggedProcess.Start(Replicas.Executable,
             "cluster", "--http-port", $"{port}", "--akka-port", $"{port + 4}", "--data", folder.FullName);
     }
+
+    [Fact(DisplayName = "The shop should run on one SQLite file, and a killed replica's successor should take its seat without a wait")]
+    public async Task The_shop_should_run_in_its_database()
+    {
+        var (folder, port) = (Directory.CreateTempSubdirectory("akka-consensus-"), FreePorts.Take(7));
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
+        await using var launcher = LoggedProcess.Start(Replicas.Executable,
+            "cluster", "--http-port", $"{port}", "--akka-port", $"{port + 4}", "--data", folder.FullName, "--journal", "database");
+        await Task.WhenAll(Names.Select(name => launcher.SaidAsync($"{name} is ready.")));
+        Assert.Contains("\"sold\":1", await SellAsync(), StringComparison.Ordinal);
+
+        await launcher.WriteLineAsync("kill shop-0");
+        await launcher.SaidAsync("shop-0 has exited");
+        await launcher.WriteLineAsync("start shop-0");
+        await UntilAsync(() => launcher.Lines.Count(line => line == "shop-0 is ready.") == 2, () => $"{launcher}");
+
+        Assert.Contains("\"sold\":2", await SellAsync(), StringComparison.Ordinal);
+        await launcher.KillAsync();
+        await UntilAsync(() => FolderProcesses.On(folder.FullName) is []);
+        Assert.DoesNotContain("s more for the seat", await File.ReadAllTextAsync($"{folder}/in-database/shop-0.log"));
+        folder.Delete(recursive: true);
+
+        async Task<string> SellAsync() =>
+            await (await http.PostAsync($"http://127.0.0.1:{port}/articles/apple/sales", content: null)).Content.ReadAsStringAsync();
+    }
 }

@@ -44,6 +44,24 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    public async Task A_process_should_wait_for_the_seat_of_the_only_voter_if_that_is_stopping()
+    {
+        var old = await StartAsync();
+        var token = await old.TokenAsync();
+        old.Consensus.View.IsStopping = true;
+        await UntilAsync(() => old.Consensus.Seat!.Read(holder => holder.View.Table.Seats[0].IsStopping));
+
+        var next = await StartAsync();
+
+        Assert.Equal(old.Id, next.Id);
+        Assert.Contains("whose holder is stopping", (await next.CheckAsync(ReadinessHealthCheck.Name)).Description);
+        await UntilAsync(() => next.Log.Any(line => line.Contains("whose holder is stopping", StringComparison.Ordinal)));
+        await old.DisposeAsync();
+        Assert.True(await next.TokenAsync() > token);
+        Assert.Equal(Cluster.Cluster.Get(next.System).SelfAddress, next.Consensus.Peers.Find(new Core.NodeId(next.Id)));
+    }
+
+    [Fact]
     [Trait("Tier", "gate")]
     public async Task A_removed_seat_should_get_a_new_id_and_leave_no_rows()
     {
@@ -95,7 +113,8 @@ public sealed class SqliteSeatSpec : SeatSpec
         {
             await voter.LockOnceAsync();
             await ConsensusRegister.Get(voter.System).DecideAsync("key", "first").WaitAsync(Patience);
-            BackupFile.Write(file, await BackupReader.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
+            var client = new OperatorClient(Requests.Get(voter.System), Patience);
+            BackupFile.Write(file, await BackupReader.TakeAsync(client, _ => { }, default));
         }
 
         Assert.Contains("restore-from", (await Assert.ThrowsAsync<JournalException>(() => StartAsync(folder: folder))).Message);

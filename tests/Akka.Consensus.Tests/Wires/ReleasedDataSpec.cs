@@ -108,7 +108,8 @@ public sealed class ReleasedDataSpec : IDisposable
             await AssertStateAsync(voter, hasStateMachines: true);
 
             var file = Path.Combine(_folder, "backup");
-            BackupFile.Write(file, await BackupReader.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
+            var client = new OperatorClient(Requests.Get(voter.System), Patience);
+            BackupFile.Write(file, await BackupReader.TakeAsync(client, _ => { }, default));
             (backup, token) = (BackupFile.Read(file), early.Token.Value);
             Assert.Equal(["cache"], backup.OmittedMaps);
         }

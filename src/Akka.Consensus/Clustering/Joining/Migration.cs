@@ -48,7 +48,8 @@ internal static class Migration
     }
 
     /// <summary>Whether a node with a name has read its empty journal, and has met no member.</summary>
-    public static bool KnowsNoGroup(Consensus consensus) => consensus.View.Waits is { } wait && !Core.Members.Bootstrap.IsForExistingGroup(wait)
+    public static bool KnowsNoGroup(Consensus consensus) =>
+        consensus.View.Waits is { } wait && !Core.Members.Bootstrap.IsForExistingGroup(wait)
         && consensus.Peers is { StandByFor: null, Identity.Membership.IsKnown: false };
 
     private static bool LacksNodes(Consensus consensus, Cluster.Cluster cluster)

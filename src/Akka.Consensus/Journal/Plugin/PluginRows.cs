@@ -24,12 +24,12 @@ internal sealed class PluginRows(PluginEvents events, StatementRunner runner, Da
     /// <summary>Why a write is waiting; null if none is. Thread-safe.</summary>
     public string? Problem => journal.Obstacle is { } cause ? $"This node cannot write to its journal, and keeps trying. {cause}" : null;
 
-    /// <summary>Writes each batch atomically. Waits for as long as the database fails.</summary>
+    /// <summary>Writes each batch atomically. A running node waits for as long as the database fails, and a command does not.</summary>
     public void Write(params IEnumerable<RowBatch> batches)
     {
         var outcome = new Outcome();
         runner.Run(journal.Write([.. batches.Select(b => b with { Stream = Prefix + b.Stream, First = Base + b.First })], outcome),
-            pausing: () => Retrying?.Invoke(Problem!));
+            pausing: () => (Retrying ?? throw new IOException(journal.Obstacle))(Problem!));
         if (outcome.HasFailed)
             throw new IOException(outcome.Failure);
     }
