@@ -31,7 +31,7 @@ internal sealed class Replica(int number, ClusterLayout layout, SingletonReport 
 
         // The empty name replaces that of appsettings.json.
         string[] node = layout.InDatabase
-            ? ["--Consensus:InDatabase=true", "--Consensus:Name="]
+            ? ["--Consensus:InDatabase=true", "--Consensus:Name=", "--Consensus:DataDirectory", layout.Folder]
             : [$"--Consensus:Name={Name}", "--Consensus:DataDirectory", Path.Combine(layout.Folder, Name)];
         string[] arguments =
         [

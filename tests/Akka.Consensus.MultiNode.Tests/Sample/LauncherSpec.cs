@@ -39,7 +39,7 @@ public sealed class LauncherSpec
             "cluster", "--http-port", $"{port}", "--akka-port", $"{port + 4}", "--data", folder.FullName);
     }
 
-    [Fact(DisplayName = "The shop should run on one SQLite file, and a killed replica's successor should take its seat without a wait")]
+    [Fact(DisplayName = "The shop should run on one SQLite file, and replace a killed replica without a takeover")]
     public async Task The_shop_should_run_in_its_database()
     {
         var (folder, port) = (Directory.CreateTempSubdirectory("akka-consensus-"), FreePorts.Take(7));
