@@ -16,6 +16,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
 
     private readonly ILoggingAdapter _log = system.ConsensusLog("seat");
     private readonly Episode _failure = new();
+    private NodeAddress[] _found = [];
     private TimeSpan? _progressAt;
 
     public NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
@@ -71,6 +72,10 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
                 Peers.Add(seat.Id, address);
         }
 
+        // The node of a released seat stays a member for a while. Akka would log an error for each attempt to reach its former address.
+        foreach (var gone in _found.Except(found))
+            Peers.Routes.Gates.Contacts!.Remove(gone);
+        _found = [.. found];
         Peers.Discovery.Found = new FoundPeers([.. found], Search.Complete);
     }
 }

@@ -23,5 +23,7 @@ internal sealed class Contacts(Func<IEnumerable<NodeAddress>> trusted)
             _seenAt.TryRemove(oldest);
     }
 
+    public void Remove(NodeAddress address) => _seenAt.TryRemove(address, out _);
+
     public bool Contains(NodeAddress address) => !address.HasGlobalScope || _seenAt.ContainsKey(address) || trusted().Contains(address);
 }
