@@ -179,7 +179,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         switch (Phase)
         {
             case SeatPhase.Held when held?.TakenIn != Seat!.TakenIn:
-                End($"The seat {Seat.Name} was given up, because this process did not reach the database for "
+                End($"The seat {Seat.Name} was given up, because this process was paused or did not reach the database for "
                     + "akka.consensus.seats.takeover-wait. Restart the process.");
                 break;
             case SeatPhase.Choosing or SeatPhase.Waiting when held is not null:

@@ -83,7 +83,12 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
     }
 
     /// <inheritdoc />
-    public void ReportRetries(Action<string> report) => _rows.Retrying = report;
+    public void ReportRetries(Action<string> report) => _rows.Retrying = problem =>
+    {
+        // After the loss of the seat, no attempt can succeed, and that loss has its own message.
+        if (!Hold.Taken.IsCompleted)
+            report(problem);
+    };
 
     /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => new PluginJournalTable(_rows, new PluginFormat { IsPlain = true });
