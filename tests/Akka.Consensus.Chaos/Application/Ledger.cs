@@ -33,9 +33,10 @@ internal sealed class Ledger(ActorSystem system)
             {
                 await WriteAsync(stopping);
             }
-            catch (Exception failure) when (failure is ConsensusUnavailableException or TimeoutException)
+            catch (Exception failure) when (!stopping.IsCancellationRequested)
             {
                 // The oracles notice a member that stays without answers.
+                Console.WriteLine($"{DateTime.Now:HH:mm:ss.fff} The ledger has failed with {failure.GetType().Name}: {failure.Message}");
             }
         }
     }

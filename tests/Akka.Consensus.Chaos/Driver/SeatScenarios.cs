@@ -93,10 +93,12 @@ internal static class SeatScenarios
 
     private static async Task LoseDatabaseAsync(Run run, bool isSilent)
     {
+        // Akka's rebalance stops shards too. It is over when one of its intervals has passed without a start.
+        await run.UntilAsync(() => Instance.In(run.Deployment.Processes)[^1].Start.At < Record.Now - 15, "The shards keep moving.");
         var running = Instance.In(run.Deployment.Processes).Where(i => i.End is null).Select(i => i.Start.Instance).ToHashSet();
         await run.Faults.LoseDatabaseAsync(isSilent, seconds: 60);
         await UntilServedAsync(run, Record.Now);
-        await run.RecoverAsync();
+        await Faults.Seconds(5);
         var stopped = Instance.In(run.Deployment.Processes).Where(i => i.End is not null && running.Contains(i.Start.Instance));
         run.Report(stopped.Select(instance => $"{instance.Actor} has stopped."));
     }
