@@ -66,7 +66,11 @@ internal class Autopilot(Roster roster, GroupSettings settings)
             return new VoterPlan(removal, MemberRole.Leaving);
         if (!MayDemote(present) || IsGathering(now, present, monitor))
             return null;
-        var voters = present.With(MemberRole.Voter).Select(m => Describe(now, m.Id, AvailabilityOf(now, m, monitor))).ToList();
+        var lastStop = present.Voters.Max(voter => roster.StopOf(now, voter));
+        var voters = present.With(MemberRole.Voter).Select(m => Describe(now, m.Id, AvailabilityOf(now, m, monitor)) with
+        {
+            StoppedEarlier = lastStop - roster.StopOf(now, m.Id) >= Times.Gather,
+        }).ToList();
         var spares = Spares(learners.Select(m => m.Id), present).ConvertAll(id => Describe(now, id, Availability.Available));
 
         // No keep-alive is acknowledged during a change of voters, which takes several syncs. An optional one waits for fast disks.

@@ -20,11 +20,13 @@ internal class SeatVoterPolicy(NodeId leader, int fewest, int most) : VoterPolic
         var staying = voters.FindAll(voter => voter.IsAvailable);
 
         // Only an announced stop shrinks the voters to one. After a crash, a majority is still running, or no change is possible.
-        var isStopAnnounced = voters.Exists(voter => voter.Availability == Availability.Stopping);
-        if (!isStopAnnounced || staying.Count + spares.Count > 1)
+        var stopping = voters.FindAll(voter => voter.Availability == Availability.Stopping);
+        if (stopping.Count == 0 || staying.Count + spares.Count > 1)
             return null;
-        var last = staying.Concat(spares).FirstOrDefault() ?? voters.Find(voter => voter.Id == leader);
-        return last is null ? null : IfChanged(voters, [last]);
+
+        // The sole voter must run until the change is complete.
+        var last = staying.Concat(spares).FirstOrDefault() ?? stopping.MinBy(voter => (voter.StoppedEarlier, voter.Id != leader))!;
+        return IfChanged(voters, [last]);
     }
 
     /// <inheritdoc/>

@@ -27,6 +27,9 @@ internal sealed record Candidate(NodeId Id, Availability Availability = Availabi
     /// <summary>See <see cref="VoterTimes.Probation"/>.</summary>
     public bool IsOnProbation { get; init; }
 
+    /// <summary>Whether it began to stop well before another voter. It may then have been told not to wait for a change.</summary>
+    public bool StoppedEarlier { get; init; }
+
     public bool IsAvailable => Availability == Availability.Available;
 }
 

@@ -57,6 +57,14 @@ public sealed class VoterPolicySpec
     public void With_seats_voters_that_stop_should_leave_one_rather_than_no_quorum(string voters, string spares, string? next) =>
         Assert.Equal(next, Text(new SeatVoterPolicy(new NodeId("1"), 3, 3).Replace(Parse(voters), Parse(spares))));
 
+    [Fact]
+    public void With_seats_a_leader_that_may_be_about_to_exit_should_not_become_the_only_voter()
+    {
+        var voters = Parse("0! 1! 2!").ConvertAll(voter => voter with { StoppedEarlier = voter.Id.Value != "2" });
+
+        Assert.Equal("2", Text(new SeatVoterPolicy(new NodeId("1"), 3, 3).Replace(voters, [])));
+    }
+
     [Theory]
     [InlineData(3, "0", "1", null)]
     [InlineData(3, "0", "1* 2*", "012")]
