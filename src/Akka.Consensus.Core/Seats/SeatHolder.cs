@@ -233,6 +233,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             yield break;
         var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
         yield return insert;
+
+        // A lost race looks like any other failure, and a write of the journal may come before the read that tells them apart.
+        if (insert.Failure is not null)
+            rows.Doubt();
         foreach (var statement in Refresh(outcome))
             yield return statement;
 

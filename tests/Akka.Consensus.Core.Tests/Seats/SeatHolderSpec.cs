@@ -81,6 +81,22 @@ public sealed class SeatHolderSpec
         Assert.Equal((true, 0), (outcome.HasFailed, _content["b"].Highest));
     }
 
+    [Fact]
+    public void A_failed_change_of_the_table_should_make_a_check_of_the_rows_due_immediately()
+    {
+        TakeSpareSeat();
+        _holder.Node = NodeStatus.Starting with { Address = "new" };
+        List<bool> wasDue = [];
+
+        Execute(_holder.Step(), before: statement =>
+        {
+            wasDue.Add(_holder.Rows.IsDue);
+            statement.Failure = statement is InsertRows ? "away" : null;
+        });
+
+        Assert.Equal([false, false, true], wasDue.Take(3));
+    }
+
     private static SeatTable WithVoter()
     {
         var voter = Seat.Create(index: 0, generation: 0, Other, row: 1).TakenBy(Other, 10 * Wait, row: 1);
