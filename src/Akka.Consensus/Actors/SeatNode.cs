@@ -35,8 +35,10 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         var wasFailing = _failure.IsReported;
         if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))
         {
+            // A silent database is noticed late, so the time that remains may be much less than takeover-wait.
+            var remaining = keeper.Read(holder => holder.HeldUntil).TotalSeconds - Journal.JournalHold.Now.TotalSeconds;
             _log.Warning("The database cannot be used, so no lock is granted. Held locks last for up to {0:0} s. {1}",
-                consensus.Settings.Seats!.Validity.TotalSeconds, failure);
+                Math.Max(0, remaining), failure);
         }
         else if (wasFailing && failure is null)
         {
