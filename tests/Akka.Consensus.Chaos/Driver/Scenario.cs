@@ -64,6 +64,8 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         await Faults.Seconds(10);
         for (var end = Record.Now + 60; !HasItsVoters(run.Deployment) && Record.Now < end;)
             await Faults.Seconds(1);
+        if (layout.HasSeats && KeepsSessions)
+            await run.UntilAsync(() => Instance.In(run.Deployment.Processes)[^1].Start.At < Record.Now - 15, "The shards keep moving.");
         var since = Record.Now;
         await InjectAsync(run, run.Deployment.Oldest);
         await run.RecoverAsync();

@@ -5,9 +5,12 @@ namespace Akka.Consensus.Chaos.Driver;
 /// <summary>Voters in the application's database. Each process has a new address and an empty folder.</summary>
 internal static class SeatScenarios
 {
+    /// <summary>The time for a recovery that includes the start of several processes on a busy machine.</summary>
+    public const double StartLimit = 60;
+
     private const double AfterTakeover = 20;
 
-    // With the default takeover-wait, a needless takeover exceeds the time for a recovery.
+    // With the default takeover-wait, a needless takeover exceeds the StartLimit.
     private static readonly Layout Three = new() { Seats = 3, Backlog = 0 };
     private static readonly Layout Impatient = Three with { TakeoverWait = 20 };
 
@@ -22,7 +25,7 @@ internal static class SeatScenarios
         new("seats-scale-to-zero", Three, (run, _) => DeployAsync(run, rollouts => rollouts.ReplaceAllAsync(Signal.Terminate))),
         new("seats-kill", Three, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, run.FailoverTime)) { KeepsSessions = true },
         new("seats-kill-all", Impatient, (run, _) => KillAllAsync(run, limit: Impatient.TakeoverWait + AfterTakeover)),
-        new("seats-kill-all-proven", Three with { SharesFolder = true }, (run, _) => KillAllAsync(run, limit: Run.RecoveryLimit)),
+        new("seats-kill-all-proven", Three with { SharesFolder = true }, (run, _) => KillAllAsync(run, limit: StartLimit)),
         new("seats-database-refuses", Three, (run, _) => LoseDatabaseAsync(run, isSilent: false)) { KeepsSessions = true },
         new("seats-database-silent", Three, (run, _) => LoseDatabaseAsync(run, isSilent: true)) { KeepsSessions = true },
         new("seats-paused-holder", Impatient with { Seats = 1 }, PauseHolderAsync),
@@ -66,6 +69,7 @@ internal static class SeatScenarios
         var since = Record.Now;
         await deploy(new Rollouts(run));
         run.Figures["deployment, s"] = $"{Record.Now - since:0.0}";
+        await run.RecoverAsync(StartLimit);
         foreach (var process in run.Deployment.Processes.Where(process => process.ExitCode is not (null or 0)))
             run.Report($"Member {process.Index} exited with the code {process.ExitCode}.");
     }
@@ -93,8 +97,6 @@ internal static class SeatScenarios
 
     private static async Task LoseDatabaseAsync(Run run, bool isSilent)
     {
-        // Akka's rebalance stops shards too. It is over when one of its intervals has passed without a start.
-        await run.UntilAsync(() => Instance.In(run.Deployment.Processes)[^1].Start.At < Record.Now - 15, "The shards keep moving.");
         var running = Instance.In(run.Deployment.Processes).Where(i => i.End is null).Select(i => i.Start.Instance).ToHashSet();
         await run.Faults.LoseDatabaseAsync(isSilent, seconds: 60);
         await UntilServedAsync(run, Record.Now);

@@ -6,6 +6,7 @@ internal static class SeededSeats
     private const int Replicas = 3;
     private const int TakeoverWait = 20;
     private const double LatestStart = 12;
+    private const double RecoveryLimit = TakeoverWait + SeatScenarios.StartLimit;
 
     /// <param name="seed">An even one has a bank, and an odd one our transport.</param>
     /// <param name="seconds">No further round begins after this time.</param>
@@ -33,9 +34,9 @@ internal static class SeededSeats
             Deployment.Say(name);
             await Task.WhenAll(runAsync(), overlaps ? InjectAsync(run, new Random(random.Next())) : Task.CompletedTask);
             var endedAt = Record.Now;
-            await run.RecoverAsync(TakeoverWait + Run.RecoveryLimit);
+            await run.RecoverAsync(RecoveryLimit);
             if (layout.HasBank)
-                await BankAudit.CheckCommitsResumeAsync(run, endedAt, TakeoverWait + Run.RecoveryLimit);
+                await BankAudit.CheckCommitsResumeAsync(run, endedAt, RecoveryLimit);
         }
 
         if (layout.HasBank)
