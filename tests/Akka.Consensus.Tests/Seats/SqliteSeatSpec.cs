@@ -127,6 +127,29 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_backup_of_seats_should_be_restored_onto_a_disk_with_the_format_of_disks()
+    {
+        var (folder, file) = (Path.Combine(Root, "disk"), Path.Combine(Root, "backup"));
+        await using (var replica = await StartAsync())
+        {
+            await replica.TokenAsync();
+            await replica.DecideAsync("first");
+            var client = new OperatorClient(Requests.Get(replica.System), Patience);
+            BackupFile.Write(file, await BackupReader.TakeAsync(client, _ => { }, default));
+        }
+
+        var config = $"akka.consensus {{ node-id = node-1, members = [node-1], data-dir = {Quoted(folder)} }}";
+        await using (var offline = new OfflineNode(config))
+            await offline.RestoreAsync(BackupFile.Read(file), epoch: 1);
+
+        await using var voter = new SoleVoter(folder);
+        await voter.LockOnceAsync();
+        Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("key", "second").WaitAsync(Patience));
+        Assert.True(voter.Consensus.Peers.Identity.Membership is { Epoch: 1, Level: Versions.Fourth });
+    }
+
+    [Fact]
     public async Task A_seat_should_use_the_data_options_and_store_a_large_snapshot_above_its_predecessors()
     {
         void Persist(AkkaConfigurationBuilder akka) => akka.WithSqlPersistence(new DataOptions().UseConnectionString(Provider, Connection));
