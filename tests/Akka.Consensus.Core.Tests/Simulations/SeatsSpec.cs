@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Consensus.Core.Tests.Simulations;
 
 /// <summary>Seats in a faulty database, and groups that scale on them.</summary>
-public sealed class SeatsSpec() : SubjectSpec(new SeatsSubject(), seeds: 300)
+public sealed class SeatsSpec() : SubjectSpec(new SeatsSubject(), seeds: 500)
 {
     public static TheoryData<string> Mutants => [.. new SeatsSubject().Mutants.Select(m => m.Name)];
 
