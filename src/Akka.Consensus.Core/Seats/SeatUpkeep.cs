@@ -33,7 +33,7 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
     public string? DescribeLoss(Seat own)
     {
         var table = view.Table;
-        var missing = table.Needed.Where(seat => seat.Index != own.Index && (seat.IsFree || seat.ChallengedIn != 0)).ToList();
+        var missing = table.Needed.Where(seat => seat.Index != own.Index && (seat.IsFree || IsSilent(seat))).ToList();
         if (!view.HasWaited(_lacksQuorumSince) || missing.Count == 0)
             return null;
         var usable = missing.FindAll(seat => !seat.IsDamaged);
@@ -42,7 +42,7 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
             return $"{found} Their journals are damaged. Stop all replicas, and restore the database.";
         var wait = usable.Min(seat => view.RemainingWait(seat) ?? TimeSpan.Zero);
         return $"{found} {(usable.Exists(seat => seat.Successor != 0) ? "A waiting replica" : "Start another replica. It")} can take one "
-            + (wait > TimeSpan.Zero ? $"in {Math.Ceiling(wait.TotalSeconds)} s." : "at once.");
+            + (wait > TimeSpan.Zero ? $"in {Math.Ceiling(wait.TotalSeconds)} s." : "immediately.");
     }
 
     /// <summary>The table with this holder's changes.</summary>
@@ -76,6 +76,9 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
         var seats = table.Seats.Where(seat => voters.Contains(seat.Id)).ToList();
         return 2 * seats.Count(seat => !seat.IsFree) <= voters.Length && seats.Exists(seat => seat is { IsFree: true, IsDamaged: false });
     }
+
+    // A running holder answers with its next poll.
+    private bool IsSilent(Seat seat) => seat.Wait - view.RemainingWait(seat) >= 3 * settings.PollInterval;
 
     private TimeSpan? Since(TimeSpan? since, bool holds) => holds ? since ?? view.Now : null;
 }

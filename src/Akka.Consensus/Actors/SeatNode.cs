@@ -51,8 +51,14 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         }
         else if (failure is null && !(Clock.Now - _progressAt < ProgressInterval))
         {
+            // A short wait for a stopping holder is part of an ordinary deployment.
+            var isOrdinary = _progressAt is null && keeper.Read(holder =>
+                holder.Phase == SeatPhase.Waiting && holder.View.Table.Seats[holder.Seat!.Index].IsStopping);
             _progressAt = Clock.Now;
-            _log.Warning("{0}", wait);
+            if (isOrdinary)
+                _log.Info("{0}", wait);
+            else
+                _log.Warning("{0}", wait);
         }
     }
 

@@ -97,6 +97,20 @@ public sealed class SeatHolderSpec
         Assert.Equal([false, false, true], wasDue.Take(3));
     }
 
+    [Fact]
+    public void A_voter_should_be_reported_as_missing_only_after_it_has_had_time_to_answer()
+    {
+        TakeSpareSeat();
+        _holder.Node = NodeStatus.Starting with { LacksQuorum = true };
+        while (Table.Seats[0].ChallengedIn == 0)
+            Poll(TimeSpan.FromSeconds(1));
+        Assert.Null(_holder.DescribeWait());
+
+        Poll(TimeSpan.FromSeconds(5));
+
+        Assert.Contains("no process runs", _holder.DescribeWait(), StringComparison.Ordinal);
+    }
+
     private static SeatTable WithVoter()
     {
         var voter = Seat.Create(index: 0, generation: 0, Other, row: 1).TakenBy(Other, 10 * Wait, row: 1);
