@@ -16,6 +16,9 @@ internal sealed class Faults(Deployment deployment)
     /// <summary>The members that a fault has singled out since the cluster last recovered.</summary>
     public ConcurrentBag<int> SingledOut { get; } = [];
 
+    /// <summary>Whether faults overlap deployments. Then any process may have to exit with 1, to take another seat.</summary>
+    public bool MayCostSeats { get; set; }
+
     /// <summary>When a member did not run. Pauses that overlap are one period.</summary>
     public ConcurrentQueue<Period> Pauses { get; } = [];
 

@@ -33,6 +33,7 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
     }
 
     public IEnumerable<string> NeedlessExits(double since) => deployment.Processes
+        .Where(process => !(faults.MayCostSeats && process.ExitCode == 1))
         .Where(process => process.IsLost && process.ExitedAt > since && !faults.SingledOut.Contains(process.Index))
         .Select(process => $"Member {process.Index} exited, although no fault had singled it out.");
 

@@ -26,6 +26,7 @@ internal static class SeededSeats
         Deployment.Say($"seed {seed}: {layout}");
         await using var run = new Run(layout);
         await run.StartAsync();
+        run.Faults.MayCostSeats = true;
         var events = EventsOf(run);
         random.Shuffle(events);
         for (var (end, round) = (Record.Now + seconds, 0); run.HasPassed && Record.Now < end; round++)
