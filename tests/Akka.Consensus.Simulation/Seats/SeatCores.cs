@@ -61,7 +61,8 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         protected override bool IsOriginal(long row, long highest) => flaw == SeatFlaw.TrustsDeletedRows || base.IsOriginal(row, highest);
     }
 
-    private sealed class WrongChoice(long process, SeatSettings settings, SeatView view, SeatFlaw flaw) : SeatChoice(process, settings, view)
+    private sealed class WrongChoice(long process, SeatSettings settings, SeatView view, SeatFlaw flaw)
+        : SeatChoice(process, settings, view)
     {
         protected override bool MayDiscard(Seat seat) =>
             flaw == SeatFlaw.DiscardsMembers || (flaw == SeatFlaw.DiscardsTransactions ? seat.IsRemoved : base.MayDiscard(seat));

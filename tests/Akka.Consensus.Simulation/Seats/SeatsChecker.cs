@@ -47,9 +47,10 @@ internal sealed class SeatsChecker(SeatsRun run)
     {
         if (statement is InsertRows { Batch: var batch })
         {
+            var isTable = batch.Stream == SeatTable.Stream;
             if (batch.Last < before[batch.Stream].Tombstone)
-                World.Probes.Hit(batch.Stream == SeatTable.Stream ? SeatsProbe.DeletedTableWasInsertedAgain : SeatsProbe.TrimmedRowWasInserted);
-            if (batch.Stream == SeatTable.Stream && batch.First == Table.Next)
+                World.Probes.Hit(isTable ? SeatsProbe.DeletedTableWasInsertedAgain : SeatsProbe.TrimmedRowWasInserted);
+            if (isTable && batch.First == Table.Next)
                 Advance(SeatTable.Parse(batch.First, batch.Rows[0]));
         }
         else if (statement is StoreSnapshot or DeleteOlderSnapshots)
@@ -158,7 +159,8 @@ internal sealed class SeatsChecker(SeatsRun run)
         foreach (var seat in next.Seats)
             _fences.Remove(seat.Holder);
         History = History with { Tables = History.Tables.Add(next) };
-        World.Trace.Note("table", $"{next.Number}: voters {string.Join(' ', next.Voters)}; {string.Join("; ", next.Seats.Select(Describe))}");
+        var seats = string.Join("; ", next.Seats.Select(Describe));
+        World.Trace.Note("table", $"{next.Number}: voters {string.Join(' ', next.Voters)}; {seats}");
     }
 
     private void CheckDiscard(Seat seat)

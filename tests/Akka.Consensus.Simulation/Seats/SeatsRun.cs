@@ -186,7 +186,8 @@ internal sealed class SeatsRun
     private void Pause(SeatProcess process)
     {
         var (length, stopsClock) = (DrawLength(), _random.Chance(World.Plan.Rates[Fault.ExcessiveDrift]));
-        World.Faults.Note(stopsClock ? Fault.ExcessiveDrift : Fault.NodePause, process.Name, $"pauses for {length / Schedule.Millisecond} ms");
+        var fault = stopsClock ? Fault.ExcessiveDrift : Fault.NodePause;
+        World.Faults.Note(fault, process.Name, $"pauses for {length / Schedule.Millisecond} ms");
         process.Pause(length, stopsClock);
 
         // The orchestrator may give up on it, and start another.
