@@ -63,6 +63,9 @@ internal sealed record BeginEpoch(int Epoch) : Command
 /// <param name="Floor">See <see cref="BeginEpoch.FloorAt"/>.</param>
 internal sealed record RaiseTokens(long Floor) : Command
 {
+    /// <summary>The number above which the tokens continue. No floor reaches into the bits of the epoch.</summary>
+    public long Number => Math.Clamp(Floor, 0, BeginEpoch.MaxFloor);
+
     /// <inheritdoc/>
     public override int Size => WireSize.Of(1);
 
