@@ -40,10 +40,10 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
     public string? FindRefusal(Stamp sender, RoleAddress from)
     {
-        if (sender.Level > Versions.Newest)
-            return Versions.TooOld(sender.Level);
-        if (sender.Level > Version)
+        if (sender.Level == Versions.Fifth && Version < Versions.Fifth)
             return "That node's group keeps its voters in a database, but this node uses a data directory. Configure all nodes alike.";
+        if (sender.Level > Version)
+            return Versions.TooOld(sender.Level);
         if (Math.Abs(sender.Version - Version) > 1)
             return $"That node supports format {sender.Version}, and this node format {Version}. Upgrade all nodes one format at a time.";
         if (sender.Version < Level)
