@@ -62,6 +62,24 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    public async Task A_late_row_of_a_former_holder_should_be_skipped_after_a_trim()
+    {
+        await using (var former = await StartAsync())
+            await former.TokenAsync();
+        Execute($"CREATE TABLE late AS SELECT * FROM journal WHERE {OfAcceptor} AND sequence_number = 3");
+        long token = 0;
+        await using (var successor = await StartAsync("snapshot-interval = 3, log-tail = 0, trim-interval = 3"))
+        {
+            await UntilAsync(async () => (token = await successor.TokenAsync()) > 0
+                && Execute($"SELECT min(sequence_number) FROM journal WHERE {OfAcceptor}") is > 4L);
+        }
+
+        Execute("INSERT INTO journal SELECT * FROM late");
+
+        Assert.True(await (await StartAsync()).TokenAsync() > token);
+    }
+
+    [Fact]
     [Trait("Tier", "gate")]
     public async Task A_removed_seat_should_get_a_new_id_and_leave_no_rows()
     {

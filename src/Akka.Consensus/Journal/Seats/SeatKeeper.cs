@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.Plugin;
@@ -5,6 +6,7 @@ using Akka.Consensus.Journal.Plugin;
 namespace Akka.Consensus.Journal.Seats;
 
 /// <summary>The shell of a <see cref="SeatHolder"/>: a thread that runs its steps until the seat is released. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Its thread ends with Release. The semaphore has no handle.")]
 internal sealed class SeatKeeper
 {
     // A process that is killed after its grace period releases nothing, so it does not try for long.

@@ -84,7 +84,7 @@ internal sealed class SeatPlugins : IDisposable
         new(new PluginThread(ISnapshotTable.ThreadName, _system, Plugins.SnapshotStoreFor(PluginSections.Own.SnapshotsId)), _prefix);
 
     /// <summary>Writes to the standard output, as Akka does before an application's loggers run.</summary>
-    public void Warn(string line) => _system.Settings.StdoutLogger.Tell(new Warning("akka.consensus", typeof(Consensus), line));
+    public void Warn(string line) => _system.Settings.StdoutLogger.Tell(new Warning("akka.consensus", typeof(SeatPlugins), line));
 
     public void Dispose() => _ = _system.Terminate();
 
