@@ -108,7 +108,8 @@ public sealed class ConsensusSettings
             MaxQueries = AtLeastOne(config, "client.max-queries"),
             OperatorSecret = OperatorSecret(config),
         };
-        Seats = Journal.InDatabase ? new SeatSettings(Positive(config, "seats.takeover-wait"), Client.ClockDrift) : null;
+        TakeoverWait = Positive(config, "seats.takeover-wait");
+        Seats = Journal.InDatabase ? new SeatSettings(TakeoverWait, Client.ClockDrift) : null;
         RestoreFrom = DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? "");
         Commit = new CommitSettings
         {
@@ -187,6 +188,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The database of the journal.</summary>
     internal JournalSettings Journal { get; }
+
+    /// <inheritdoc cref="SeatSettings.TakeoverWait"/>
+    internal TimeSpan TakeoverWait { get; }
 
     /// <summary>The times of this node's seat; null unless <c>akka.consensus.in-database</c> is on.</summary>
     internal SeatSettings? Seats { get; }

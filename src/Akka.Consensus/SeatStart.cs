@@ -19,7 +19,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
     private TimeSpan _reportAt = Clock.Now + ReportInterval;
 
     // A database may start together with its application. After that, the supervisor's restart makes the fault more visible.
-    private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.Seats!.TakeoverWait.TotalSeconds));
+    private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.TakeoverWait.TotalSeconds));
 
     /// <summary>Blocks until the id is known, usually for a second or two.</summary>
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
