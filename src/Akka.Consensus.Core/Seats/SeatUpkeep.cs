@@ -34,7 +34,7 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
     {
         var table = view.Table;
         var missing = table.Needed.Where(seat => seat.Index != own.Index && (seat.IsFree || IsSilent(seat))).ToList();
-        if (!view.HasWaited(_lacksQuorumSince) || missing.Count == 0)
+        if (!view.HasWaited(_lacksQuorumSince) || !(LacksMajority(table.Voters) || LacksMajority(table.Former)))
             return null;
         var usable = missing.FindAll(seat => !seat.IsDamaged);
         var found = $"The group has no quorum, and no process runs on the voters' seats {string.Join(", ", missing.Select(s => s.Name))}.";
@@ -43,6 +43,9 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
         var wait = usable.Min(seat => view.RemainingWait(seat) ?? TimeSpan.Zero);
         return $"{found} {(usable.Exists(seat => seat.Successor != 0) ? "A waiting replica" : "Start another replica. It")} can take one "
             + (wait > TimeSpan.Zero ? $"in {Math.Ceiling(wait.TotalSeconds)} s." : "immediately.");
+
+        bool LacksMajority(IReadOnlyList<NodeId> voters) =>
+            voters.Count > 0 && 2 * missing.Count(seat => voters.Contains(seat.Id)) >= voters.Count;
     }
 
     /// <summary>The table with this holder's changes.</summary>

@@ -111,6 +111,20 @@ public sealed class SeatHolderSpec
         Assert.Contains("no process runs", _holder.DescribeWait(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void One_missing_voter_of_three_should_not_be_blamed_for_a_lost_quorum()
+    {
+        TakeSpareSeat();
+        var free = Seat.Create(index: 2, generation: 0, Other, Table.Next);
+        Change(Table.With(free) with { Voters = [.. Table.Seats.Select(seat => seat.Id), free.Id] });
+        _holder.Node = NodeStatus.Starting with { LacksQuorum = true };
+
+        while (Table.Seats[0].ChallengedIn == 0)
+            Poll(TimeSpan.FromSeconds(1));
+
+        Assert.Null(_holder.DescribeWait());
+    }
+
     private static SeatTable WithVoter()
     {
         var voter = Seat.Create(index: 0, generation: 0, Other, row: 1).TakenBy(Other, 10 * Wait, row: 1);

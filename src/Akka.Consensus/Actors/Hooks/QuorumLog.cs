@@ -202,7 +202,14 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
                 + "that learner and newly started ones are not ready.", view.Unreachable[0]);
         }
 
-        if (_change.IsDue(now, !view.Former.IsEmpty, 10 * Timeout))
+        if (!_change.IsDue(now, !view.Former.IsEmpty, 10 * Timeout))
+            return;
+        if (HasSeats)
+        {
+            log.Warning("The change of voters is not complete. It needs a majority of the former voters {0}, and the new ones must catch "
+                + "up. Until then, new replicas may not be ready. Check the network and the database.", string.Join(", ", view.Former));
+        }
+        else
         {
             log.Warning("The change of voters is not complete. It needs a majority of the former voters {0}, so start those that are down. "
                 + "Until then, the members cannot change, and new voters may not be ready. If that majority is permanently lost, see "
