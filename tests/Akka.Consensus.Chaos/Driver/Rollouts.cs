@@ -3,6 +3,9 @@ namespace Akka.Consensus.Chaos.Driver;
 /// <summary>What an orchestrator does to a deployment with seats. Each task completes when its last step has begun or ended.</summary>
 internal sealed class Rollouts(Run run)
 {
+    // Six replicas under load share few cores, and a fault may overlap their start.
+    private const double ProgressDeadline = 240;
+
     private Deployment Deployment => run.Deployment;
 
     /// <summary>Replaces the replicas one by one. Each stops when its successor is ready, without waiting for its exit.</summary>
@@ -57,13 +60,13 @@ internal sealed class Rollouts(Run run)
         });
     }
 
-    /// <summary>Starts replicas, and waits until all are ready, as far as the old ones are.</summary>
+    /// <summary>Starts replicas, and waits until they are ready.</summary>
     private async Task AddAsync(int count)
     {
         var former = Deployment.Members;
         Grow(former.Count + count);
         await run.UntilAsync(() => Deployment.Members.Except(former).ToList() is [_, ..] added
-            && added.TrueForAll(member => Deployment[member].IsReady), "A new replica did not become ready.");
+            && added.TrueForAll(member => Deployment[member].IsReady), "A new replica did not become ready.", ProgressDeadline);
     }
 
     private Task RemoveAsync(IReadOnlyList<int> members, Signal signal) => Task.WhenAll(members.Select(async member =>

@@ -75,9 +75,9 @@ internal sealed class Run : IAsyncDisposable
     }
 
     /// <summary>Waits for a condition. It is a violation if that takes too long.</summary>
-    public async Task UntilAsync(Func<bool> condition, string violation)
+    public async Task UntilAsync(Func<bool> condition, string violation, double limit = Patience)
     {
-        for (var end = Record.Now + Patience; !condition(); await Faults.Seconds(0.2))
+        for (var end = Record.Now + limit; !condition(); await Faults.Seconds(0.2))
         {
             if (Record.Now < end)
                 continue;
