@@ -155,7 +155,7 @@ internal sealed class Faults(Deployment deployment)
         Begin($"The database {(isSilent ? "is silent" : "refuses")} for {seconds:0} s", [.. deployment.Members]);
         if (isSilent)
         {
-            await deployment.Network.SilenceDatabaseAsync(member: null, Seconds(seconds));
+            await Network.SilenceDatabaseAsync(member: null, Seconds(seconds));
             return;
         }
 
@@ -167,7 +167,7 @@ internal sealed class Faults(Deployment deployment)
     public Task CutFromDatabaseAsync(int member, double seconds)
     {
         Begin($"Dead link to the database for {seconds:0} s", member);
-        return deployment.Network.SilenceDatabaseAsync(member, Seconds(seconds));
+        return Network.SilenceDatabaseAsync(member, Seconds(seconds));
     }
 
     public Task StallDatabaseAsync(double seconds, bool withReads)

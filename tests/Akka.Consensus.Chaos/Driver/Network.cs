@@ -54,7 +54,7 @@ internal sealed class Network : IDisposable
     public void Remove(int member) => Shell($"ip -n {NamespaceOf(member)} address flush dev eth0");
 
     /// <summary>Drops the packets between the database and one member, or all members, until a task completes.</summary>
-    public async Task SilenceDatabaseAsync(int? member, Task until)
+    public static async Task SilenceDatabaseAsync(int? member, Task until)
     {
         var (table, hosts) = ($"t{Guid.NewGuid():N}", member is { } one ? Layout.HostOf(one) : $"{Layout.DatabaseHost}/24");
         Shell($$"""
