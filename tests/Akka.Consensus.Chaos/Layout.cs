@@ -65,7 +65,7 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     public int Count => HasSeats ? Seats : Voters + Learners + Clients;
 
     /// <summary>How many times less often the members probe. Those of a large cluster would exhaust two cores.</summary>
-    public int Slowdown => Count > 10 ? 8 : Seats > 5 ? 4 : HasSeats && HasBank ? 2 : 1;
+    public int Slowdown => Count > 10 || Seats > 5 ? 8 : HasSeats && HasBank ? 2 : 1;
 
     public bool HasLeases => !IsPlain && !HasOnlyNodes;
 

@@ -8,7 +8,7 @@ internal sealed class Counter() : ReplicatedStateMachine<long, int, long>(initia
 }
 
 /// <summary>Keeps writing to a lock, a counter and registers, and records the answers. A lost vote would show in later ones.</summary>
-internal sealed class Ledger(ActorSystem system)
+internal sealed class Ledger(ActorSystem system, Layout layout)
 {
     /// <summary>Trims the log every few seconds.</summary>
     public static readonly string Settings = $$"""
@@ -27,7 +27,7 @@ internal sealed class Ledger(ActorSystem system)
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        for (; !stopping.IsCancellationRequested; await Task.Delay(Pause, CancellationToken.None))
+        for (; !stopping.IsCancellationRequested; await Task.Delay(layout.Slowdown * Pause, CancellationToken.None))
         {
             try
             {

@@ -51,7 +51,7 @@ internal sealed class Member(Layout layout, int index)
         if (layout.HasLeases)
             _ = RecordLostSessionAsync(system);
         if (layout.HasSeats)
-            _ = new Ledger(system).RunAsync(host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+            _ = new Ledger(system, layout).RunAsync(host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
         await host.WaitForShutdownAsync();
     }
 

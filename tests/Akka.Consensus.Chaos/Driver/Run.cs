@@ -44,7 +44,9 @@ internal sealed class Run : IAsyncDisposable
     public Task StartAsync()
     {
         Deployment[Deployment.Replicas[0]].Command($"request {ActorNames.Remembered}");
-        return RecoverAsync(Patience);
+
+        // Each process with a seat first compiles the database's plugins, and all share few cores.
+        return RecoverAsync(Deployment.Layout.Seats > 5 ? 2 * Patience : Patience);
     }
 
     /// <summary>Waits until the cluster is whole, and judges the time since it last was. Call it when all faults have ended.</summary>
@@ -65,7 +67,7 @@ internal sealed class Run : IAsyncDisposable
                 Report(missing.Select(what => $"After {limit} s: {what}"));
             }
         }
-        while (missing.Count > 0 && Record.Now - since < Patience);
+        while (missing.Count > 0 && Record.Now - since < Math.Max(limit, Patience));
 
         Deployment.Say($"the cluster is {(missing.Count > 0 ? "not " : "")}whole after {Record.Now - since:0.0} s");
         Report([.. missing, .. _oracles.Overlaps(), .. _oracles.NeedlessExits(_recoveredAt), .. _oracles.FalseHealth()]);
