@@ -428,7 +428,8 @@ public sealed class ConsensusSettings
         if (FounderMaps.Names is [var map, ..])
         {
             throw new ConsensusConfigurationException($"akka.consensus.maps.{map} keeps its copies on a fixed list of voters, which nodes "
-                + "with akka.consensus.name do not have. Use the strategy paxos, or configure node-id and members.");
+                + (Seats is null ? "with akka.consensus.name do not have. Use the strategy paxos, or configure node-id and members."
+                    : "with seats do not have. Use the strategy paxos."));
         }
     }
 

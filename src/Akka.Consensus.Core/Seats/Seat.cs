@@ -17,6 +17,7 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     private const int RowBits = 48;
     private const int GenerationsPerStream = 1 << 14;
     private const int SnapshotBits = 32;
+    private const string NamePrefix = "seat-";
 
     public long Holder { get; init; }
 
@@ -64,9 +65,12 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     /// <summary>Precedes the names of the seat's streams.</summary>
     public string Prefix => string.Create(CultureInfo.InvariantCulture, $"#{Name}.{Generation / GenerationsPerStream}/");
 
+    /// <summary>Whether an id has the form of a seat's. That selects only the advice for an operator.</summary>
+    public static bool IsIdOfSeat(string id) => id.StartsWith(NamePrefix, StringComparison.Ordinal);
+
     /// <summary>A seat with a new id, which a process creates in a row.</summary>
     public static Seat Create(int index, long generation, long process, long row) => new(index,
-        NodeName.Incarnation(string.Create(CultureInfo.InvariantCulture, $"seat-{index}"), unchecked((uint)process)), generation, row);
+        NodeName.Incarnation(string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{index}"), unchecked((uint)process)), generation, row);
 
     /// <summary>The number of the holder's nth snapshot. It is above those of all former holders (rule 5).</summary>
     public long SnapshotNumber(long count) => (TakenIn << SnapshotBits) + count;

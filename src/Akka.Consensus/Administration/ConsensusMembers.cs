@@ -127,6 +127,7 @@ public sealed class ConsensusMembers : IConsensusMembers
 
     private static string WhyNotVoting(MemberProgress voter) => $"{voter.Id} is a voter, but does not vote. " + (voter.IsHeard
         ? "The node is reachable, but does not store new entries. See its log, then repair it or replace it with a node that has a new id."
+        : Core.Seats.Seat.IsIdOfSeat(voter.Id.Value) ? "No process runs on its seat. Start another replica."
         : "The node is unreachable, or has lost its journal. Start it with its own data directory. "
           + "If that is lost, replace it with a node that has a new id.");
 

@@ -21,6 +21,16 @@ public sealed class StatusTextsSpec : ClusteredHosts
         Assert.Empty(Diagnosis.Of(status, hasQuorum: false, contention: null).Notices);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_missing_seat_should_need_a_replica_and_no_disk(bool hasQuorum)
+    {
+        var status = new GroupStatus("default", "0", "1", "0", [new("seat-0~00000001", null, false, true, "follower")]) { Level = 5 };
+
+        Assert.Contains("replica", Diagnosis.Of(status, hasQuorum, contention: null).Problems.Single(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_member_that_is_up_again_should_not_be_reported_as_downed()
     {
