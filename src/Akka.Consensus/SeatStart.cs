@@ -30,7 +30,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
     public static Config Choose(Config config, ActorSystemSetup setup)
     {
         var settings = ConsensusSettings.Create(config);
-        if (SeatStore.IsOffered(settings.NodeId))
+        if (ChosenSeat.IsOffered(settings.NodeId))
             return Config.Empty;
         if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
         {
@@ -39,7 +39,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
         }
 
         var keeper = new SeatStart(settings, new SeatPlugins(config, setup, settings.Journal, settings.Group)).Run();
-        SeatStore.Offer(keeper);
+        ChosenSeat.Offer(keeper);
         var seat = keeper.Chosen.Result;
         return ConfigurationFactory.ParseString($$"""
             akka.consensus {

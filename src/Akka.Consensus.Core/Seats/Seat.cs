@@ -19,6 +19,9 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     private const int SnapshotBits = 32;
     private const string NamePrefix = "seat-";
 
+    /// <summary>A random part of the names of its streams. So a new table never finds the rows or snapshots of a deleted one.</summary>
+    public uint Key { get; init; }
+
     public long Holder { get; init; }
 
     public long TakenIn { get; init; }
@@ -63,14 +66,22 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     public long SnapshotBase => CreatedIn << SnapshotBits;
 
     /// <summary>Precedes the names of the seat's streams.</summary>
-    public string Prefix => string.Create(CultureInfo.InvariantCulture, $"#{Name}.{Generation / GenerationsPerStream}/");
+    public string Prefix => string.Create(CultureInfo.InvariantCulture, $"#{Name}.{Key:x8}/");
 
     /// <summary>Whether an id has the form of a seat's. That selects only the advice for an operator.</summary>
     public static bool IsIdOfSeat(string id) => id.StartsWith(NamePrefix, StringComparison.Ordinal);
 
     /// <summary>A seat with a new id, which a process creates in a row.</summary>
     public static Seat Create(int index, long generation, long process, long row) => new(index,
-        NodeName.Incarnation(string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{index}"), unchecked((uint)process)), generation, row);
+        NodeName.Incarnation(string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{index}"), unchecked((uint)process)), generation, row)
+    {
+        Key = unchecked((uint)process),
+    };
+
+    /// <summary>This seat with a new id and an empty journal. It keeps its streams until their numbers are used up.</summary>
+    public Seat Renewed(long process, long row) => Create(Index, Generation + 1, process, row) is var next && next.RowBase == 0
+        ? next
+        : next with { Key = Key };
 
     /// <summary>The number of the holder's nth snapshot. It is above those of all former holders (rule 5).</summary>
     public long SnapshotNumber(long count) => (TakenIn << SnapshotBits) + count;

@@ -71,7 +71,7 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
         {
             return NeedsInspection(spare)
                 ? table
-                : Take(table, MayDiscard(spare) ? Seat.Create(spare.Index, spare.Generation + 1, process, table.Next) : spare);
+                : Take(table, MayDiscard(spare) ? spare.Renewed(process, table.Next) : spare);
         }
 
         var swept = table.Challenging(table.Seats.Except(table.Needed).Where(seat => IsUnknown(seat) && seat.ChallengedIn == 0)

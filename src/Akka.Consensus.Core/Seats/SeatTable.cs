@@ -129,7 +129,7 @@ internal sealed record SeatTable
         long[] numbers =
         [
             (long)marks, seat.Generation, seat.CreatedIn, seat.Holder, seat.TakenIn, seat.AnsweredIn, seat.ChallengedIn, seat.Wait.Ticks,
-            seat.Successor, seat.ReservedIn,
+            seat.Successor, seat.ReservedIn, seat.Key,
         ];
         writer.Write(seat.Id.Value);
         foreach (var number in numbers)
@@ -149,6 +149,7 @@ internal sealed record SeatTable
             Wait = TimeSpan.FromTicks(reader.ReadNumber()),
             Successor = reader.ReadNumber(),
             ReservedIn = reader.ReadNumber(),
+            Key = unchecked((uint)reader.ReadNumber()),
             Address = reader.ReadText(),
             IsStopping = marks.HasFlag(Marks.Stopping),
             IsRemoved = marks.HasFlag(Marks.Removed),

@@ -81,7 +81,11 @@ internal sealed class JournalExtension : IExtension
         var settings = JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
         var directory = Path.GetFullPath(settings.DataDirectory);
         if (settings.InDatabase)
-            return new JournalExtension(system, SeatStore.Open(new(system.Settings.Config.GetString("akka.consensus.node-id"))), directory);
+        {
+            var seat = ChosenSeat.Claim(new Core.NodeId(system.Settings.Config.GetString("akka.consensus.node-id")));
+            return new JournalExtension(system, new SeatStore(seat), directory);
+        }
+
         if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
         {
             throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin. "

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Inspection;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Tests.Hosting;
 using Xunit;

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Tests.Seats;
 /// <summary>Applications whose voters have seats in any database.</summary>
 public abstract class SeatSpec : IAsyncLifetime
 {
-    protected const string OfAcceptor = "persistence_id LIKE '%#seat-0.0/default-acceptor'";
+    protected const string OfAcceptor = "persistence_id LIKE '%#seat-0.%/default-acceptor'";
 
     private readonly List<Replica> _replicas = [];
 
@@ -142,6 +142,25 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
         Execute($"ALTER DATABASE {_database} SET synchronous_commit = off");
 
         Assert.Contains("synchronous_commit", (await Assert.ThrowsAsync<JournalException>(() => StartAsync())).Message);
+    }
+
+    [Fact]
+    public async Task A_replica_that_alone_loses_the_database_should_stop()
+    {
+        var other = await StartAsync();
+        await using var proxy = new TcpProxy(server.Port);
+        var connection = $"{server.ConnectionTo(_database, proxy.Port)};Timeout=1;Command Timeout=1;Cancellation Timeout=-1";
+        var cut = await StartAsync("seats.takeover-wait = 5s", akka => akka.WithSqlPersistence(connection, Provider));
+        var seed = Cluster.Cluster.Get(other.System).SelfAddress;
+        await Task.WhenAll(new[] { other, cut }.Select(replica => Cluster.Cluster.Get(replica.System).JoinAsync(seed))).WaitAsync(Patience);
+        await cut.TokenAsync();
+        var consensus = cut.Consensus;
+
+        proxy.IsBlackhole = true;
+
+        Assert.Contains("although other replicas do", await consensus.Failed.WaitAsync(Patience));
+        proxy.IsBlackhole = false;
+        await cut.DisposeAsync();
     }
 
     protected override object? Execute(string sql) => server.Execute(_database, sql);

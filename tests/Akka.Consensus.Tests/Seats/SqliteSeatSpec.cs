@@ -62,6 +62,22 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    public async Task A_new_group_should_ignore_the_snapshots_of_a_discarded_one()
+    {
+        await using (var former = await StartAsync("snapshot-interval = 1"))
+        {
+            await former.TokenAsync();
+            await UntilAsync(() => Execute("SELECT count(*) FROM snapshot") is > 0L);
+        }
+
+        Execute("DELETE FROM journal WHERE persistence_id LIKE 'akka-consensus/default/%'");
+
+        var next = await StartAsync();
+        await next.TokenAsync();
+        Assert.Null(JournalExtension.Get(next.System).Snapshots.Load("default-learner", NoLogger.Instance));
+    }
+
+    [Fact]
     public async Task A_late_row_of_a_former_holder_should_be_skipped_after_a_trim()
     {
         await using (var former = await StartAsync())

@@ -91,6 +91,9 @@ internal sealed class Peers
     /// <summary>The addresses of the cluster's members, as this node currently sees them.</summary>
     public IEnumerable<NodeAddress> Members => State.Members.Select(m => m.Address);
 
+    /// <summary>Those of them that Akka considers unreachable.</summary>
+    public IEnumerable<NodeAddress> Unreachable => State.Unreachable.Select(m => m.Address);
+
     /// <summary>Whether this process has yet to learn the members of its cluster.</summary>
     public bool AwaitsMembers => _system.Settings.HasCluster && State.Members.IsEmpty;
 

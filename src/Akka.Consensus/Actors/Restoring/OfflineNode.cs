@@ -71,8 +71,14 @@ internal sealed class OfflineNode : IAsyncDisposable
         // With a lineage of its own, no node or client of any version takes a drill for the successor of its group.
         var old = isDrill ? backup.Membership with { Lineage = next.Group | 1 } : backup.Membership;
         var log = next.Restore(_settings.NodeId, Random.Shared.NextInt64(), backup.Snapshot, old);
-        RestoredMark.Write(_settings.DataDirectory, next.Group);
-        DrillMark.Set(_settings.DataDirectory, isDrill);
+
+        // A seat's folder may be read-only, and the next holder does not have it.
+        if (_settings.Seats is null)
+        {
+            RestoredMark.Write(_settings.DataDirectory, next.Group);
+            DrillMark.Set(_settings.DataDirectory, isDrill);
+        }
+
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Event;
@@ -10,21 +8,11 @@ namespace Akka.Consensus.Journal.Seats;
 /// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="SeatKeeper.Taken"/> (rule 2).</summary>
 internal sealed class SeatStore : IJournalStore, IJournalRows
 {
-    // The seats that this process has chosen, until their ActorSystems open them. A configuration can carry only the id.
-    private static readonly ConcurrentDictionary<NodeId, SeatKeeper> Unopened = new();
-
     private readonly Seat _seat;
     private readonly PluginRows _rows;
     private readonly StatementRunner _runner;
 
-    // A host that fails before its ActorSystem starts must not make its successor wait.
-    static SeatStore()
-    {
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => ReleaseUnopened();
-        AppDomain.CurrentDomain.UnhandledException += (_, _) => ReleaseUnopened();
-    }
-
-    private SeatStore(SeatKeeper keeper)
+    public SeatStore(SeatKeeper keeper)
     {
         (Keeper, _seat) = (keeper, keeper.Chosen.Result);
         var events = keeper.Plugins.OpenEvents(IJournalTable.ThreadName);
@@ -51,17 +39,6 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
 
     /// <inheritdoc />
     public JournalHold Hold => Keeper.Hold;
-
-    /// <summary>Keeps a chosen seat for the ActorSystem that will have its id.</summary>
-    public static void Offer(SeatKeeper keeper) => Unopened[keeper.Chosen.Result.Id] = keeper;
-
-    public static bool IsOffered(NodeId id) => Unopened.ContainsKey(id);
-
-    /// <exception cref="ConsensusConfigurationException">This process has not chosen a seat with that id.</exception>
-    public static SeatStore Open(NodeId id) => Unopened.TryRemove(id, out var keeper)
-        ? new SeatStore(keeper)
-        : throw new ConsensusConfigurationException("akka.consensus.in-database is on, so the node's id comes from the database. Create "
-            + "each ActorSystem with a new result of Consensus.Identify(config), or call WithConsensus after that setting is added.");
 
     /// <summary>Deletes what the seat's former id has left. A failure is harmless: the roles' own deletions cover it.</summary>
     /// <param name="persistenceIds">The ids of all roles.</param>
@@ -104,14 +81,5 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
     {
         Keeper.Release();
         Mark.Dispose();
-    }
-
-    private static void ReleaseUnopened()
-    {
-        foreach (var id in Unopened.Keys)
-        {
-            if (Unopened.TryRemove(id, out var keeper))
-                keeper.Release();
-        }
     }
 }

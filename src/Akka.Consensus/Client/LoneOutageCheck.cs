@@ -1,0 +1,48 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Seats;
+
+namespace Akka.Consensus.Client;
+
+/// <summary>
+/// Stops a node whose hold on its seat has lapsed while other nodes have the database. It would stay a healthy member of the Akka cluster,
+/// so its singletons and shards would neither get their leases nor move. If all nodes lack the database, they wait for it instead.
+/// </summary>
+/// <remarks>A node responds only while its own hold is valid. Stopping is always safe, because the group takes it for a crash.</remarks>
+internal sealed class LoneOutageCheck(ActorSystem system, Consensus consensus, SeatKeeper seat)
+{
+    private const int MaxAsked = 3;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns when the node has stopped, for any reason.</summary>
+    public async Task RunAsync()
+    {
+        await consensus.JournalOpened.ConfigureAwait(false);
+        TimeSpan? aloneSince = null;
+        while (!consensus.Failed.IsCompleted && !Watchdog.IsShuttingDown(system))
+        {
+            aloneSince = !seat.Hold.IsConfirmed && await DoesAnyRespondAsync().ConfigureAwait(false) ? aloneSince ?? Clock.Now : null;
+
+            // After an outage for all, the others may have the database back a little earlier.
+            if (Clock.Now - aloneSince >= 2 * consensus.Settings.Seats!.Patience && !seat.Hold.IsConfirmed)
+            {
+                seat.Hold.Lose(new JournalException("This process did not reach the database for akka.consensus.seats.takeover-wait, "
+                    + $"although other replicas do. Check its connection, and restart it. {seat.Problem}"));
+            }
+
+            await Task.Delay(Interval).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> DoesAnyRespondAsync()
+    {
+        var peers = consensus.Peers;
+        var others = peers.Members.Except(peers.MembersWithoutNode).Except(peers.Unreachable)
+            .Where(address => address != ((ExtendedActorSystem)system).Provider.DefaultAddress).Shuffle().Take(MaxAsked);
+        var answers = await Task.WhenAll(others.Select(address =>
+            new NodeGateway(system, address).TryGetStatusAsync(2 * Interval, CancellationToken.None))).ConfigureAwait(false);
+        return answers.Any(answer => answer is not null);
+    }
+}
