@@ -62,6 +62,16 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         }
     }
 
+    /// <summary>Two applications would share their voters, but could never form one Akka cluster. The later one stops.</summary>
+    private void YieldTo(Seat other, string name)
+    {
+        if (keeper.Taken.IsCompleted && keeper.Taken.Result.TakenIn < other.TakenIn)
+            return;
+        keeper.Hold.Lose(new Journal.JournalException($"The ActorSystem '{Security.Printable.Text(name)}' uses the group "
+            + $"'{consensus.Settings.Group}' in this database. Give each application its own akka.consensus.group. To rename an "
+            + "ActorSystem, stop all its replicas first."));
+    }
+
     private void Meet(List<Seat> seats)
     {
         var found = new List<NodeAddress>();
@@ -71,6 +81,12 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         {
             if (!NodeAddress.TryParse(seat.Address, out var address) || !address.HasGlobalScope)
                 continue;
+            if (address.System != system.Name)
+            {
+                YieldTo(seat, address.System);
+                continue;
+            }
+
             found.Add(address);
             Peers.Routes.Gates.Contacts!.Add(address);
             Peers.AddJoined(seat.Id);

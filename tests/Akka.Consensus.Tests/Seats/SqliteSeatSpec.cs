@@ -78,6 +78,26 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    public async Task Another_application_in_the_same_group_should_stop()
+    {
+        var first = await StartAsync();
+        await first.TokenAsync();
+        Configuration.Config settings = $$"""
+            akka { loglevel = OFF, actor.provider = cluster, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            akka.consensus { in-database = on, data-dir = {{Quoted(Root)}} }
+            """;
+
+        var other = Actor.ActorSystem.Create("billing",
+            Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+
+        Assert.Contains("its own akka.consensus.group", await Consensus.Get(other).Failed.WaitAsync(Patience));
+        await other.Terminate();
+        await LocalGroup.UntilClosedAsync(other);
+        Assert.False(first.Consensus.Failed.IsCompleted);
+        Assert.Single(first.Consensus.Peers.Identity.Membership.Members);
+    }
+
+    [Fact]
     public async Task A_late_row_of_a_former_holder_should_be_skipped_after_a_trim()
     {
         await using (var former = await StartAsync())
