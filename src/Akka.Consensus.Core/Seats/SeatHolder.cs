@@ -72,10 +72,6 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public bool ExpectsLearner => Phase == SeatPhase.Held && Node.Membership.IsVoter(Seat!.Id) && view.Table.Seats.Any(seat =>
         seat is { IsFree: false, IsStopping: false } && view.IsRecent(seat.TakenIn) && !Node.Membership.IsVoter(seat.Id));
 
-    /// <summary>Whether this is the only voter, and other processes are still stopping.</summary>
-    public bool IsLastVoter => Phase == SeatPhase.Held && Node.Membership.Voters is [var only] && only == Seat!.Id
-        && Peers.Any(seat => seat.IsStopping);
-
     /// <summary>Whether this is the only voter, and another process that is stopping still needs it to close its session.</summary>
     public bool MustStopLast => Phase == SeatPhase.Held && Node.Membership.Voters is [var only] && only == Seat!.Id
         && Peers.Any(seat => seat.IsStopping);

@@ -9,7 +9,6 @@ namespace Akka.Consensus.Actors;
 internal static class ShutdownHandOver
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LastVoterPatience = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// Registers the handover with CoordinatedShutdown. Meanwhile the roles continue to vote: they stop only after the node has left the
@@ -49,13 +48,6 @@ internal static class ShutdownHandOver
 
             Task<bool> RunAsync(Core.Role role) =>
                 new TransactionHandOver(role).RunAsync(guardian, () => Clock.Now < end && !consensus.Failed.IsCompleted);
-        });
-
-        // When all replicas stop, the last voter stays until the others have closed their sessions. The next start would wait for those.
-        Add(CoordinatedShutdown.PhaseClusterShutdown, "consensus-await-learners", async () =>
-        {
-            for (var end = Clock.Now + LastVoterPatience; Clock.Now < end && consensus.Seat?.Read(holder => holder.IsLastVoter) == true;)
-                await Task.Delay(PollInterval).ConfigureAwait(false);
         });
 
         // A host runs the shutdown even if its ActorSystem has already terminated. Then no role would respond.
