@@ -23,6 +23,9 @@ internal sealed class DatabaseLocks(string store) : Applications(Kind, store)
 
     public static string[] Stores { get; } = ["file", "plugin", Seats, Advisory];
 
+    /// <summary>In seconds. On two cores, the JIT compiler works on the plugin for about 40 s, and slows each call fivefold.</summary>
+    public int FirstWarmUp => store is "plugin" or Seats ? 45 : 15;
+
     /// <summary>Runs as one of the applications.</summary>
     public static Task RunAsync(string store, Place place)
     {

@@ -113,7 +113,7 @@ internal static class PeerComparison
             {
                 using var service = new DatabaseLocks(store);
                 await service.StartAsync(stop);
-                var many = await service.MeasureAsync(new Load(Clients: 64, seconds), stop);
+                var many = await service.MeasureAsync(new Load(Clients: 64, seconds, WarmUp: service.FirstWarmUp), stop);
                 var one = await service.MeasureAsync(new Load(Clients: 1, seconds, WarmUp: service.WarmUp), stop);
                 figures.Add(new Figure(round, store, "one client, p50 ms", one.P50Ms));
                 figures.Add(new Figure(round, store, "64 clients, pairs/s", many.PairsPerSecond));
