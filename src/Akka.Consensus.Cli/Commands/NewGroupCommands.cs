@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Akka.Consensus.Actors.Restoring;
-using Akka.Consensus.Administration;
 using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Cli;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors.Restoring;
-using Akka.Consensus.Administration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;

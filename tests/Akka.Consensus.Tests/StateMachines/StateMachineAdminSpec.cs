@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Replica;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Actors.Restoring;
-using Akka.Consensus.Administration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Core.Support;
