@@ -72,11 +72,11 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     public static bool IsIdOfSeat(string id) => id.StartsWith(NamePrefix, StringComparison.Ordinal);
 
     /// <summary>A seat with a new id, which a process creates in a row.</summary>
-    public static Seat Create(int index, long generation, long process, long row) => new(index,
-        NodeName.Incarnation(string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{index}"), unchecked((uint)process)), generation, row)
+    public static Seat Create(int index, long generation, long process, long row)
     {
-        Key = unchecked((uint)process),
-    };
+        var (name, key) = (string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{index}"), unchecked((uint)process));
+        return new Seat(index, NodeName.Incarnation(name, key), generation, row) { Key = key };
+    }
 
     /// <summary>This seat with a new id and an empty journal. It keeps its streams until their numbers are used up.</summary>
     public Seat Renewed(long process, long row) => Create(Index, Generation + 1, process, row) is var next && next.RowBase == 0
