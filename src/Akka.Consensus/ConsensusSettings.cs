@@ -110,6 +110,7 @@ public sealed class ConsensusSettings
         };
         TakeoverWait = Positive(config, "seats.takeover-wait");
         Seats = Journal.InDatabase ? new SeatSettings(TakeoverWait, Client.ClockDrift) : null;
+        DeleteDelay = Positive(config, "seats.delete-delay");
         RestoreFrom = DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? "");
         Commit = new CommitSettings
         {
@@ -194,6 +195,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The times of this node's seat; null unless <c>akka.consensus.in-database</c> is on.</summary>
     internal SeatSettings? Seats { get; }
+
+    /// <summary>How long a seat keeps the rows that a checkpoint has replaced.</summary>
+    internal TimeSpan DeleteDelay { get; }
 
     /// <summary>The backup from which a group with seats begins; empty for none.</summary>
     internal string RestoreFrom { get; }

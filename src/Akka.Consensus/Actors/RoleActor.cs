@@ -226,6 +226,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                     "The {0} could not store a snapshot, so the previous one stays in use: {1}", _self.Role, failure.Cause.Message);
                 Saved(now, isDurable: false);
                 break;
+            case SweepDue due:
+                _sweeper.SweepUpTo(due.UpTo);
+                break;
             case DeleteMessagesSuccess:
                 _sweeper.Swept();
                 break;
@@ -321,9 +324,18 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             _backlog.Done();
             _meter.Written(begun);
             if (change is ICheckpoint)
-                _sweeper.SweepUpTo(LastSequenceNr - 1);
+                Sweep(upTo: LastSequenceNr - 1);
             _writes.Written();
         });
+    }
+
+    /// <summary>A seat shares its table with the application, whose live queries take a deleted new row for an uncommitted one.</summary>
+    private void Sweep(long upTo)
+    {
+        if (_consensus.Seat is null)
+            _sweeper.SweepUpTo(upTo);
+        else
+            Timers.StartSingleTimer(key: upTo, new SweepDue(upTo), _consensus.Settings.DeleteDelay);
     }
 
     private void Saved(TimeSpan now, bool isDurable) =>
@@ -356,4 +368,6 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         _consensus.Fail($"The {RolePaths.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
         Context.Stop(Self);
     }
+
+    private sealed record SweepDue(long UpTo) : INoSerializationVerificationNeeded;
 }

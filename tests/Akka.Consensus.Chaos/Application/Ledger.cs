@@ -15,7 +15,7 @@ internal sealed class Ledger(ActorSystem system, Layout layout)
         akka.persistence.journal.sql.replay-filter.mode = off
         akka.consensus {
           state-machines.counter = "{{typeof(Counter).FullName}}, {{typeof(Counter).Assembly.GetName().Name}}"
-          snapshot-interval = 40, log-tail = 20, trim-interval = 60
+          snapshot-interval = 40, log-tail = 20, trim-interval = 60, seats.delete-delay = 1s
         }
         """;
 

@@ -18,6 +18,8 @@ namespace Akka.Consensus.Tests.Seats;
 /// <summary>Seats on SQLite, with the cases that do not depend on the database.</summary>
 public sealed class SqliteSeatSpec : SeatSpec
 {
+    private const string TrimsOften = "snapshot-interval = 3, log-tail = 0, trim-interval = 3";
+
     protected override string Provider => "SQLite.MS";
 
     protected override string Connection => ConnectionTo("application");
@@ -98,13 +100,45 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    public async Task A_trim_should_leave_no_gap_in_the_newest_rows_at_which_the_applications_queries_would_pause()
+    {
+        const string Gaps = "SELECT max(ordering) - count(*) FROM journal";
+        await using (var replica = await StartAsync($"{TrimsOften}, seats.delete-delay = 1h"))
+        {
+            // The log is trimmed behind a snapshot, so several of them imply a trim.
+            var tenth = (await replica.Consensus.Seat!.Taken).SnapshotNumber(10);
+            await UntilAsync(async () => await replica.TokenAsync() > 0
+                && Execute($"SELECT count(*) FROM snapshot WHERE sequence_number >= {tenth}") is > 0L);
+        }
+
+        Assert.Equal(0L, Execute(Gaps));
+        await StartAsync("seats.delete-delay = 1h");
+        await UntilAsync(() => Execute(Gaps) is > 0L);
+    }
+
+    [Fact]
+    public async Task Seats_with_plugins_of_their_own_should_leave_the_applications_tables_alone()
+    {
+        var replica = await StartAsync("""
+            journal.journal-plugin-id = akka.persistence.journal.seats, journal.snapshot-plugin-id = akka.persistence.snapshot-store.seats
+            """, akka => akka
+            .WithSqlPersistence(ConnectionTo("events"), Provider)
+            .WithSqlPersistence(Connection, Provider, pluginIdentifier: "seats", isDefaultPlugin: false));
+
+        await replica.TokenAsync();
+
+        Assert.NotEqual(0L, Execute($"SELECT count(*) FROM journal WHERE {OfAcceptor}"));
+        Assert.False(File.Exists($"{Root}/events.db"));
+    }
+
+    [Fact]
     public async Task A_late_row_of_a_former_holder_should_be_skipped_after_a_trim()
     {
         await using (var former = await StartAsync())
             await former.TokenAsync();
         Execute($"CREATE TABLE late AS SELECT * FROM journal WHERE {OfAcceptor} AND sequence_number = 3");
         long token = 0;
-        await using (var successor = await StartAsync("snapshot-interval = 3, log-tail = 0, trim-interval = 3"))
+        await using (var successor = await StartAsync($"{TrimsOften}, seats.delete-delay = 1ms"))
         {
             await UntilAsync(async () => (token = await successor.TokenAsync()) > 0
                 && Execute($"SELECT min(sequence_number) FROM journal WHERE {OfAcceptor}") is > 4L);
