@@ -32,6 +32,9 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     /// <summary>The challenge that the holder has not answered yet; 0 for none.</summary>
     public long ChallengedIn { get; init; }
 
+    /// <summary>For how long that challenge had at least been open before this row was written.</summary>
+    public TimeSpan Waited { get; init; }
+
     /// <summary>The holder's <see cref="SeatSettings.TakeoverWait"/>. It applies whatever the settings of other processes are.</summary>
     public TimeSpan Wait { get; init; }
 
@@ -92,5 +95,5 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
         Freed() with { Holder = process, TakenIn = row, AnsweredIn = row, Wait = wait, Successor = 0, IsHandedOver = false };
 
     /// <summary>An open challenge stays, because others may have been timing it.</summary>
-    public Seat Challenged(long row) => IsFree || ChallengedIn != 0 ? this : this with { ChallengedIn = row };
+    public Seat Challenged(long row) => IsFree || ChallengedIn != 0 ? this : this with { ChallengedIn = row, Waited = TimeSpan.Zero };
 }

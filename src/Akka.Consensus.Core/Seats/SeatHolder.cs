@@ -197,9 +197,9 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         switch (Phase)
         {
             case SeatPhase.Choosing:
-                return choice.Next(table);
+                return view.WithProgress(choice.Next(table));
             case SeatPhase.Waiting:
-                return Await(table, table.Seats[Seat!.Index]);
+                return view.WithProgress(Await(table, table.Seats[Seat!.Index]));
             case SeatPhase.Held:
                 table = _upkeep.Next(table, table.Seats[Seat!.Index], Node);
                 if (!_upkeep.MustRestart)

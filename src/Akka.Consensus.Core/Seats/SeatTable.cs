@@ -129,7 +129,7 @@ internal sealed record SeatTable
         long[] numbers =
         [
             (long)marks, seat.Generation, seat.CreatedIn, seat.Holder, seat.TakenIn, seat.AnsweredIn, seat.ChallengedIn, seat.Wait.Ticks,
-            seat.Successor, seat.ReservedIn, seat.Key,
+            seat.Successor, seat.ReservedIn, seat.Key, seat.Waited.Ticks,
         ];
         writer.Write(seat.Id.Value);
         foreach (var number in numbers)
@@ -150,6 +150,7 @@ internal sealed record SeatTable
             Successor = reader.ReadNumber(),
             ReservedIn = reader.ReadNumber(),
             Key = unchecked((uint)reader.ReadNumber()),
+            Waited = TimeSpan.FromTicks(reader.ReadNumber()),
             Address = reader.ReadText(),
             IsStopping = marks.HasFlag(Marks.Stopping),
             IsRemoved = marks.HasFlag(Marks.Removed),

@@ -47,6 +47,22 @@ internal class SeatView(SeatSettings settings, RowCheck rows)
     public SeatTable WithoutSilent(long self) =>
         Table.With(Table.Seats.Where(seat => !seat.IsFree && seat.Holder != self && IsAbandoned(seat)).Select(seat => seat.Freed()));
 
+    /// <summary>
+    /// Records how long the challenges have been open, so that a later process continues the wait. Otherwise an application that exits
+    /// without a lock, or is killed by its startup probe, would never get a seat.
+    /// </summary>
+    /// <remarks>The recorded time ends before its row is written, and a reader's own time begins afterwards. They never overlap.</remarks>
+    public SeatTable WithProgress(SeatTable table)
+    {
+        foreach (var seat in table.Needed.Where(seat => seat.Waited < seat.Wait).ToList())
+        {
+            if (Progress(seat) is { } waited && waited - seat.Waited >= settings.Patience / 2)
+                table = table.With(seat with { Waited = waited });
+        }
+
+        return table;
+    }
+
     /// <summary>Reads the last row. While nothing changes, that takes one statement.</summary>
     public IEnumerable<Statement> Read(Outcome outcome)
     {
@@ -81,6 +97,8 @@ internal class SeatView(SeatSettings settings, RowCheck rows)
     /// <remarks>After an outage all challenges are old. Then the holders get a moment to answer.</remarks>
     protected virtual bool IsAbandoned(Seat seat) =>
         Exited.Contains(seat.Holder) || (RemainingWait(seat) <= TimeSpan.Zero && HasWaited(_connectedSince));
+
+    protected virtual TimeSpan? Progress(Seat seat) => seat.Wait - RemainingWait(seat);
 
     /// <summary>A late insert can fill the number of a deleted row. So a row counts only if it was too new to be deleted.</summary>
     protected virtual bool IsOriginal(long row, long highest) => highest < row + KeptRows;
@@ -125,6 +143,6 @@ internal class SeatView(SeatSettings settings, RowCheck rows)
             return;
         Table = table;
         foreach (var seat in table.Seats.Where(seat => seat.ChallengedIn != 0 && RemainingWait(seat) is null))
-            _challenges[seat.Index] = (seat.ChallengedIn, Now);
+            _challenges[seat.Index] = (seat.ChallengedIn, Now - seat.Waited);
     }
 }

@@ -11,8 +11,9 @@ public sealed class SeatHolderSpec
     private const long Other = 9;
 
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(20);
+    private static readonly SeatSettings Settings = new(Wait, 0.01) { TransactionStreams = ["commit"] };
 
-    private readonly SeatHolder _holder = SeatHolder.Create(1, new SeatSettings(Wait, 0.01) { TransactionStreams = ["commit"] });
+    private SeatHolder _holder = SeatHolder.Create(1, Settings);
     private DatabaseContent _content = DatabaseContent.Empty;
     private TimeSpan _now;
 
@@ -123,6 +124,37 @@ public sealed class SeatHolderSpec
             Poll(TimeSpan.FromSeconds(1));
 
         Assert.Null(_holder.DescribeWait());
+    }
+
+    [Theory]
+    [InlineData(12)]
+    [InlineData(40)]
+    public void Processes_that_are_killed_during_the_wait_should_complete_it_together(int secondsEach)
+    {
+        Change(WithVoter());
+
+        for (var process = 100; process < 200 && _holder.Phase != SeatPhase.Held; process++)
+        {
+            _holder = SeatHolder.Create(process, Settings);
+            for (var second = 0; second < secondsEach && _holder.Phase != SeatPhase.Held; second++)
+                Poll(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal((SeatPhase.Held, 0), (_holder.Phase, _holder.Seat?.Index));
+        Assert.InRange(_now, 10 * Wait, 13 * Wait);
+    }
+
+    [Fact]
+    public void A_new_challenge_should_begin_the_wait_again()
+    {
+        Change(WithVoter());
+        Poll(9 * Wait);
+        Change(Table.With(Table.Seats[0] with { AnsweredIn = Table.Next, ChallengedIn = 0 }));
+
+        _holder = SeatHolder.Create(2, Settings);
+        Poll(10 * Wait);
+
+        Assert.Equal(SeatPhase.Waiting, _holder.Phase);
     }
 
     private static SeatTable WithVoter()

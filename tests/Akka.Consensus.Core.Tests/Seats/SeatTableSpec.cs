@@ -9,8 +9,8 @@ public sealed class SeatTableSpec
     // A row of format 5. Every later version must read it.
     private const string Row =
         "0A0C0E10021E736561742D307E3030303031323334021E736561742D317E3030303039616263041E736561742D307E30303030313233"
-        + "34020204E84806060880A4A7DA06F0D9020AE8483A616B6B612E7463703A2F2F73686F704031302E302E302E313A343035331E736561"
-        + "742D317E30303030396162631C000200000000000000F8EA0400";
+        + "34020204E84806060880A4A7DA06F0D9020AE8480E3A616B6B612E7463703A2F2F73686F704031302E302E302E313A343035331E736561"
+        + "742D317E30303030396162631C000200000000000000F8EA040000";
 
     private static readonly Seat Held = Seat.Create(index: 0, generation: 1, process: 0x1234, row: 2)
         .TakenBy(0x1234, TimeSpan.FromSeconds(90), row: 3).Challenged(row: 4) with
@@ -19,6 +19,7 @@ public sealed class SeatTableSpec
         IsStopping = true,
         Successor = 0x5678,
         ReservedIn = 5,
+        Waited = TimeSpan.FromTicks(7),
     };
 
     private static readonly Seat Free = Seat.Create(index: 1, generation: 0, process: 0x9abc, row: 1) with

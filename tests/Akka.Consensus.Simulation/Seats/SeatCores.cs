@@ -6,6 +6,7 @@ internal enum SeatFlaw
 {
     None,
     TakesEarly,
+    AddsOverlappingWaits,
     NeverTakes,
     TrustsDeletedRows,
     ReadsFirst,
@@ -57,6 +58,9 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             SeatFlaw.NeverTakes => false,
             _ => base.IsAbandoned(seat),
         };
+
+        protected override TimeSpan? Progress(Seat seat) =>
+            base.Progress(seat) + (flaw == SeatFlaw.AddsOverlappingWaits ? seat.Waited : TimeSpan.Zero);
 
         protected override bool IsOriginal(long row, long highest) => flaw == SeatFlaw.TrustsDeletedRows || base.IsOriginal(row, highest);
     }

@@ -22,6 +22,7 @@ internal sealed class SeatsSubject : Subject
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("rule 1: seat taken after half the wait", SeatFlaw.TakesEarly, SeatsChecker.OneHolder),
+        New("rule 1: overlapping waits added", SeatFlaw.AddsOverlappingWaits, SeatsChecker.OneHolder),
         New("rule 1: deleted row trusted", SeatFlaw.TrustsDeletedRows, SeatsChecker.Original),
         New("rule 2: journal read before the take", SeatFlaw.ReadsFirst, SeatsChecker.ReadsAll),
         New("rule 3: write not confirmed", SeatFlaw.RowsNotConfirmed, SeatsChecker.Fenced),
