@@ -62,7 +62,7 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
             table = reported;
 
         _lacksQuorumSince = Since(_lacksQuorumSince, node is { LacksQuorum: true, IsStopping: false });
-        var blocksQuorum = _lacksQuorumSince is not null && LacksHolders(reported, reported.Voters);
+        var blocksQuorum = _lacksQuorumSince is not null && (LacksHolders(reported, reported.Voters) || MayHideVoter(reported, own));
 
         // Until a change of voters is complete, no node is added and no vote is handed over.
         var blocksChange = !node.IsStopping && !reported.Former.Contains(own.Id) && LacksHolders(reported, reported.Former);
@@ -79,6 +79,13 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
         var seats = table.Seats.Where(seat => voters.Contains(seat.Id)).ToList();
         return 2 * seats.Count(seat => !seat.IsFree) <= voters.Length && seats.Exists(seat => seat is { IsFree: true, IsDamaged: false });
     }
+
+    /// <summary>
+    /// The table's voters may be outdated. If their journals are damaged, only another seat's journal can name the present ones. Each
+    /// restart leads to an earlier seat, so this search ends.
+    /// </summary>
+    private static bool MayHideVoter(SeatTable table, Seat own) => !table.IsMajority(seat => !seat.IsDamaged)
+        && table.Seats.Take(own.Index).Any(seat => seat is { IsFree: true, IsDamaged: false, IsRemoved: false, Successor: 0 });
 
     // A running holder answers with its next poll.
     private bool IsSilent(Seat seat) => seat.Wait - view.RemainingWait(seat) >= 3 * settings.PollInterval;

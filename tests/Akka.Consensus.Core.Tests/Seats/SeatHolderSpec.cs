@@ -33,6 +33,23 @@ public sealed class SeatHolderSpec
         Assert.Equal(isChanging ? SeatPhase.Ended : SeatPhase.Held, _holder.Phase);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_learner_without_a_quorum_should_try_an_earlier_seat_if_the_listed_voter_is_damaged(bool isDamaged)
+    {
+        var unlisted = Seat.Create(index: 1, generation: 0, Other, row: 1);
+        Change(WithVoter().With(unlisted).With(Seat.Create(index: 2, generation: 0, process: 1, row: 1).TakenBy(1, Wait, row: 1)));
+        Poll(TimeSpan.FromSeconds(1));
+        _holder.Node = NodeStatus.Starting with { LacksQuorum = true };
+
+        if (isDamaged)
+            Change(Table.With(Table.Seats[0].Freed() with { IsDamaged = true }));
+        Poll(Wait);
+
+        Assert.Equal(isDamaged ? SeatPhase.Ended : SeatPhase.Held, _holder.Phase);
+    }
+
     [Fact]
     public void A_removed_seat_should_be_searched_for_transactions_only_after_its_holder_has_lost_it()
     {
