@@ -19,7 +19,7 @@ internal sealed class SeatKeeper
     private readonly StatementRunner _runner;
     private readonly TaskCompletionSource<Seat> _chosen = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Seat> _taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<bool> _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _wakeUp = new(0);
     private volatile ISeatNode? _node;
     private volatile bool _isReleasing;
@@ -92,7 +92,12 @@ internal sealed class SeatKeeper
     {
         _isReleasing = true;
         WakeUp();
-        _ended.Task.Wait(ReleaseTime);
+        var isReleased = _released.Task.Wait(ReleaseTime) && _released.Task.Result;
+        if (!isReleased && Taken.IsCompleted && !Hold.Taken.IsCompleted)
+        {
+            Plugins.Warn($"The database did not confirm the release of the seat {Taken.Result.Name}. The next process may have to wait "
+                + $"{Taken.Result.Wait.TotalSeconds:0} s for that seat.");
+        }
     }
 
     private void Run()
@@ -109,10 +114,11 @@ internal sealed class SeatKeeper
 
         while (!_isReleasing)
             _wakeUp.Wait();
-        if (TryRelease())
+        var isReleased = TryRelease();
+        if (isReleased)
             _files.Delete();
         _files.Dispose();
-        _ended.SetResult();
+        _released.SetResult(isReleased);
         _ = Task.Run(() =>
         {
             _events.Thread.Close();

@@ -83,7 +83,7 @@ internal sealed class SeatPlugins : IDisposable
     public PluginSnapshots OpenSnapshots() =>
         new(new PluginThread(ISnapshotTable.ThreadName, _system, Plugins.SnapshotStoreFor(PluginSections.Own.SnapshotsId)), _prefix);
 
-    /// <summary>Writes to the standard output, as Akka does before an application's loggers run.</summary>
+    /// <summary>Writes to the standard output, as Akka does while an application's loggers do not run.</summary>
     public void Warn(string line) => _system.Settings.StdoutLogger.Tell(new Warning("akka.consensus", typeof(SeatPlugins), line));
 
     public void Dispose() => _ = _system.Terminate();
