@@ -117,7 +117,7 @@ public sealed class ConsensusSettings
             RetryInterval = Positive(config, "transactions.retry-interval"),
             SuspicionTimeout = Positive(config, "transactions.suspicion-timeout"),
             MaxActive = AtLeastOne(config, "transactions.max-active"),
-            MaxQueued = AtLeastOne(config, "transactions.max-waiting"),
+            MaxWaitingCalls = AtLeastOne(config, "transactions.max-waiting"),
             MaxAttempts = AtLeastOne(config, "transactions.max-concurrent"),
             IdRetention = Positive(config, "transactions.id-retention"),
             OutcomeRetention = new[] { new CommitSettings().Patience, Positive(config, "transactions.id-retention") }.Max(),

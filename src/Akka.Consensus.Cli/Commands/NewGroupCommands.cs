@@ -74,7 +74,7 @@ internal static class NewGroupCommands
         using var pid = Directory.Exists(settings.Folder) ? PidFile.Claim(settings.Id, settings.Folder) : throw nothing;
         await using var node = new OfflineNode(settings.Config);
         var survivor = await node.ReadAsync();
-        var epoch = survivor.Acceptor.Admission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
+        var epoch = survivor.Acceptor.VotingPermission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
         Warn(json ? Terminal.Error : Terminal.Out, settings, survivor, epoch);
         if (Terminal.ReadLine()?.Trim() is not (Sentence or EarlierSentence))
             throw new CliException("The confirmation does not match, so nothing was changed.");

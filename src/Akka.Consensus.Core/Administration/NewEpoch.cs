@@ -46,7 +46,7 @@ internal sealed record NewEpoch(int Epoch, long Group)
     /// <returns>Null if the log is trimmed, and no snapshot stands for the missing entries.</returns>
     public AcceptorCheckpoint? Recover(AcceptorState survivor, Snapshot? snapshot)
     {
-        var (log, genesis) = (survivor.Log, survivor.Admission.Genesis!);
+        var (log, genesis) = (survivor.Log, survivor.VotingPermission.Genesis!);
         if ((snapshot?.Index ?? LogIndex.Zero) < log.Start)
             return null;
         if (snapshot is not null && (snapshot.Index > log.Last || log.FingerprintAt(snapshot.Index) != snapshot.Log))

@@ -3,7 +3,7 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// <summary>What one participant remembers of transactions: its open branches, and recent outcomes. Not thread-safe.</summary>
 internal sealed class BranchTable
 {
-    private readonly SortedDictionary<TransactionId, Participant> _open = [];
+    private readonly SortedDictionary<TransactionId, Branch> _open = [];
     private readonly ForgottenSerials _forgotten = new();
     private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
     private readonly RecentOutcomes<TransactionId, LeftReadOnly> _left;
@@ -14,14 +14,14 @@ internal sealed class BranchTable
         _left = new RecentOutcomes<TransactionId, LeftReadOnly>(maxOutcomes, _forgotten);
     }
 
-    public IReadOnlyCollection<Participant> Open => _open.Values;
+    public IReadOnlyCollection<Branch> Open => _open.Values;
 
     public int OutcomeCount => _ended.Count + _left.Count;
 
-    public Participant? Find(TransactionId id) => _open.GetValueOrDefault(id);
+    public Branch? Find(TransactionId id) => _open.GetValueOrDefault(id);
 
     /// <summary>The branch of this transaction, and not of another one with its id.</summary>
-    public Participant? BranchOf(Transaction transaction) =>
+    public Branch? BranchOf(Transaction transaction) =>
         Find(transaction.Id) is { } branch && branch.Transaction.Nonce == transaction.Nonce ? branch : null;
 
     public TransactionResult? OutcomeOf(Transaction transaction) => _ended.Find(transaction.Id, transaction.Nonce);
@@ -44,7 +44,7 @@ internal sealed class BranchTable
     /// <summary>Whether the participant has not voted. Then nothing is stored that would survive a crash.</summary>
     public bool IsVoting(TransactionId id) => Find(id) is { State: BranchState.Voting };
 
-    public void Add(Participant branch) => _open.Add(branch.Transaction.Id, branch);
+    public void Add(Branch branch) => _open.Add(branch.Transaction.Id, branch);
 
     public void Add(TransactionResult outcome) => _ended.Add(outcome);
 

@@ -17,7 +17,7 @@ internal sealed record CommitSettings
     /// <summary>
     /// The maximum number of client requests that wait for a decision at one coordinator. A client beyond the limit asks again.
     /// </summary>
-    public int MaxWaiting { get; init; } = 16_384;
+    public int MaxOutcomeWaiters { get; init; } = 16_384;
 
     /// <summary>When a coordinator forgets a client's request. A client that still waits has asked again by then.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
@@ -47,7 +47,7 @@ internal sealed record CommitSettings
     public TimeSpan HandOverDelay { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The maximum number of attempts that wait at one participant.</summary>
-    public int MaxQueued { get; init; } = 1024;
+    public int MaxWaitingCalls { get; init; } = 1024;
 
     /// <summary>The maximum number of attempts that one process has in progress. A quarter may have the same participant.</summary>
     public int MaxAttempts { get; init; } = 128;

@@ -19,7 +19,7 @@ internal sealed class OutcomeWaiters(CommitSettings settings)
             waiters = [];
         var before = waiters.RemoveAll(w => w.Client == client && w.Number == number);
         Count -= before;
-        if (Count < settings.MaxWaiting)
+        if (Count < settings.MaxOutcomeWaiters)
         {
             waiters.Add(new Waiter(client, number, now));
             Count++;

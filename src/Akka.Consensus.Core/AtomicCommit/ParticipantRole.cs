@@ -64,10 +64,10 @@ internal class ParticipantRole : IRole
     public int OutcomeCount => _table.OutcomeCount;
 
     /// <summary>The transactions that are active, or remembered because somebody may still ask.</summary>
-    public IReadOnlyCollection<Participant> Branches => _table.Open;
+    public IReadOnlyCollection<Branch> Branches => _table.Open;
 
     /// <summary>An active or remembered transaction; null if there is none.</summary>
-    public Participant? Find(TransactionId id) => _table.Find(id);
+    public Branch? Find(TransactionId id) => _table.Find(id);
 
     /// <summary>A second name, which stays the same when the participant moves; null if it has a fixed address.</summary>
     public string? StableName { get; init; }
@@ -230,7 +230,7 @@ internal class ParticipantRole : IRole
         _scheduler.AwaitOthers(now, id, reason, effects);
 
     /// <inheritdoc cref="AttemptScheduler.FindWait"/>
-    public QueueWait? FindWait(Participant branch) => _scheduler.FindWait(branch);
+    public QueueWait? FindWait(Branch branch) => _scheduler.FindWait(branch);
 
     /// <summary>The application has prepared its operation, or refuses it.</summary>
     /// <remarks>
@@ -277,7 +277,7 @@ internal class ParticipantRole : IRole
     }
 
     /// <summary>Stores and sends a no. Unlike <see cref="Reject"/>, it starts no waiting attempt.</summary>
-    public void VoteNo(TimeSpan now, Participant branch, AbortCause cause, string? reason, Effects effects, long barrier = 0,
+    public void VoteNo(TimeSpan now, Branch branch, AbortCause cause, string? reason, Effects effects, long barrier = 0,
         Operation? value = null)
     {
         Invariant.Require(branch.State == BranchState.Voting, "a yes vote is binding");
@@ -291,7 +291,7 @@ internal class ParticipantRole : IRole
     }
 
     /// <summary>Has the application undo a branch that was dropped before its vote.</summary>
-    public void Undo(TimeSpan now, Participant branch, bool wasPreparing, Effects effects)
+    public void Undo(TimeSpan now, Branch branch, bool wasPreparing, Effects effects)
     {
         if (wasPreparing && !_isOneJournal && branch.Request is not null)
             Attempts.AwaitUndo(branch, until: now + _settings.Patience);
@@ -306,11 +306,11 @@ internal class ParticipantRole : IRole
     }
 
     /// <summary>Creates the branch for a transaction's protocol.</summary>
-    protected virtual Participant NewBranch(Transaction transaction, Operation operation) => transaction.Protocol switch
+    protected virtual Branch NewBranch(Transaction transaction, Operation operation) => transaction.Protocol switch
     {
-        CommitProtocol.TwoPhase => new TwoPhase.Participant(NameIn(transaction), transaction, operation, _settings),
-        CommitProtocol.ThreePhase => new ThreePhase.Participant(NameIn(transaction), transaction, operation, _settings),
-        _ => new PaxosCommit.Participant(NameIn(transaction), transaction, operation, _settings),
+        CommitProtocol.TwoPhase => new TwoPhase.Branch(NameIn(transaction), transaction, operation, _settings),
+        CommitProtocol.ThreePhase => new ThreePhase.Branch(NameIn(transaction), transaction, operation, _settings),
+        _ => new PaxosCommit.Branch(NameIn(transaction), transaction, operation, _settings),
     };
 
     /// <summary>
@@ -349,7 +349,7 @@ internal class ParticipantRole : IRole
             Refuse(now, seal, Expiry.SealReason, effects);
     }
 
-    private static void VoteAgain(RoleAddress from, Participant known, Effects effects)
+    private static void VoteAgain(RoleAddress from, Branch known, Effects effects)
     {
         known.Reserves = default;
         if (known.Request is not null)
@@ -441,7 +441,7 @@ internal class ParticipantRole : IRole
     }
 
     /// <summary>Carries out a decision that a branch has learned.</summary>
-    private void CompleteIfDone(TimeSpan now, Participant branch, Effects effects)
+    private void CompleteIfDone(TimeSpan now, Branch branch, Effects effects)
     {
         if (branch.Decision is not { } decision || branch.State is BranchState.Finishing or BranchState.Done)
             return;
@@ -533,7 +533,7 @@ internal class ParticipantRole : IRole
         effects.TellWhenDurable(new VoteLost(decide.Transaction.Id));
     }
 
-    private void VoteYes(Participant branch, bool isReadOnly, Operation? result, Effects effects)
+    private void VoteYes(Branch branch, bool isReadOnly, Operation? result, Effects effects)
     {
         (branch.State, branch.IsReadOnly) = (BranchState.Prepared, isReadOnly);
         if (branch.Request is { } request)
@@ -549,7 +549,7 @@ internal class ParticipantRole : IRole
         branch.SendVote(Vote.Yes, reason: null, effects);
     }
 
-    private void Leave(Participant branch, Effects effects)
+    private void Leave(Branch branch, Effects effects)
     {
         Drop(branch);
         var left = new LeftReadOnly(branch.Transaction.Id, branch.Transaction.Nonce, branch.Transaction.SerialNumber);
@@ -575,14 +575,14 @@ internal class ParticipantRole : IRole
             Receipts.Add(receipt);
     }
 
-    private void Abandon(TimeSpan now, Participant branch, Effects effects)
+    private void Abandon(TimeSpan now, Branch branch, Effects effects)
     {
         var wasPreparing = branch.IsPreparing;
         Drop(branch);
         Undo(now, branch, wasPreparing, effects);
     }
 
-    private void Drop(Participant branch)
+    private void Drop(Branch branch)
     {
         _table.Remove(branch.Transaction.Id);
         Queue.Remove(branch);
@@ -590,10 +590,10 @@ internal class ParticipantRole : IRole
         _scheduler.Unblock();
     }
 
-    private VoteDetail DetailOf(Participant branch, AbortCause cause, Operation? result) =>
+    private VoteDetail DetailOf(Branch branch, AbortCause cause, Operation? result) =>
         new(Math.Max(0, branch.Transaction.Participants.IndexOf(branch.Name)), cause, result, _latestTimestamp);
 
-    private void RestoreRequest(Participant branch, RequestTag? request, Operation? result)
+    private void RestoreRequest(Branch branch, RequestTag? request, Operation? result)
     {
         if (request is null)
             return;
@@ -620,14 +620,14 @@ internal class ParticipantRole : IRole
         }
     }
 
-    private Participant Add(Transaction transaction, Operation operation)
+    private Branch Add(Transaction transaction, Operation operation)
     {
         var branch = NewBranch(transaction, operation);
         _table.Add(branch);
         return branch;
     }
 
-    private void Apply(Participant branch, BranchDecided decided)
+    private void Apply(Branch branch, BranchDecided decided)
     {
         branch.Learn(decided.Decision);
         branch.State = BranchState.Finishing;
@@ -645,7 +645,7 @@ internal class ParticipantRole : IRole
     /// <summary>
     /// The decision is carried out. After an abort the branch is dropped: anyone who asks can only learn that the transaction was aborted.
     /// </summary>
-    private void Apply(Participant branch, TimeSpan at)
+    private void Apply(Branch branch, TimeSpan at)
     {
         branch.State = BranchState.Done;
         Attempts.Remove(branch);
@@ -654,7 +654,7 @@ internal class ParticipantRole : IRole
             _table.Remove(branch.Transaction.Id);
     }
 
-    private static void Acknowledge(Participant branch, Effects effects)
+    private static void Acknowledge(Branch branch, Effects effects)
     {
         if (branch.Decision == Decision.Commit || branch.ToldBy is not null)
             branch.SendAcknowledgement(effects);

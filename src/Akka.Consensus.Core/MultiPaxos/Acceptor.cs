@@ -57,7 +57,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     public LogIndex Snapshot { get; private set; }
 
     /// <summary>Decides whether this acceptor may vote.</summary>
-    public Admission Admission => state.Admission;
+    public VotingPermission VotingPermission => state.VotingPermission;
 
     /// <summary>The membership at the commit index.</summary>
     public Membership Membership => state.Membership;
@@ -80,21 +80,21 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
         if (Migration is not null)
             state.Migrate(Migration, effects);
         _feed.Recovered = state.Log.Last;
-        Admission.Ask(effects);
+        VotingPermission.Ask(effects);
         SendVotingStatus(effects);
         if (Membership.Revision > 0)
             NotifyLocalRoles(effects);
     }
 
     /// <inheritdoc/>
-    public Pace Pace => Admission.IsAdmitted && _transfer.Ballot is null && !_follower.IsActive ? Pace.Idle : Pace.Busy;
+    public Pace Pace => VotingPermission.IsAdmitted && _transfer.Ballot is null && !_follower.IsActive ? Pace.Idle : Pace.Busy;
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         _transfer.Tick();
         _follower.Tick(effects);
-        Admission.Ask(effects);
+        VotingPermission.Ask(effects);
         SendVotingStatus(effects);
     }
 
@@ -177,7 +177,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     }
 
     /// <summary>Whether this acceptor may promise and accept.</summary>
-    protected virtual bool MayVote => Admission.IsAdmitted;
+    protected virtual bool MayVote => VotingPermission.IsAdmitted;
 
     /// <summary>Whether it may vote in a ballot: only as a voter, and only in the configuration that its log has reached.</summary>
     protected virtual bool VotesIn(Ballot ballot) =>

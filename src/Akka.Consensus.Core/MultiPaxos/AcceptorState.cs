@@ -33,13 +33,13 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     public ChainedLog Log => _log;
 
     /// <summary>Decides whether the acceptor may vote.</summary>
-    public Admission Admission { get; } = new(self, quorum);
+    public VotingPermission VotingPermission { get; } = new(self, quorum);
 
     /// <summary>The membership at the commit index. So an acceptor knows a configuration only with the log before it (R3).</summary>
     public Membership Membership { get; private set; } = Membership.Founded(quorum.Members);
 
     /// <summary>The identity of the journal, and its number of events. Not available before <see cref="Begin"/>.</summary>
-    public JournalMark Mark => new(Admission.Genesis!.Incarnation, _position);
+    public JournalMark Mark => new(VotingPermission.Genesis!.Incarnation, _position);
 
     /// <summary>Restores a stored event.</summary>
     public void Recover(IEvent stored)
@@ -48,11 +48,11 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         switch (stored)
         {
             case Genesis genesis:
-                Admission.Recover(genesis);
+                VotingPermission.Recover(genesis);
                 Membership = Membership.Founded(genesis.Members);
                 break;
             case Admitted:
-                Admission.Admit();
+                VotingPermission.Admit();
                 break;
             case Promised promised:
                 Promised = promised.Ballot;
@@ -72,10 +72,10 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     public void Begin(Effects effects)
     {
         Invariant.Require(Accepted <= Promised, "P2: nothing is accepted above the promise");
-        if (Admission.Genesis is null)
-            Persist(Admission.Begin(incarnation), effects);
+        if (VotingPermission.Genesis is null)
+            Persist(VotingPermission.Begin(incarnation), effects);
         if (Membership.Configuration == 0)
-            Admission.RequireSameFounders();
+            VotingPermission.RequireSameFounders();
     }
 
     /// <summary>Stores the recovered log in the format of this version. Call this before any other change.</summary>
@@ -98,7 +98,7 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     /// <returns>Whether this was the last missing node, so that the acceptor may vote from now on.</returns>
     public bool Register(NodeId from, JournalRegistered introduced, Effects effects)
     {
-        if (!Admission.Register(from, introduced))
+        if (!VotingPermission.Register(from, introduced))
             return false;
         Persist(new Admitted(), effects);
         return true;
@@ -106,7 +106,7 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
 
     /// <summary>A node knows another journal of this acceptor, or more events in this one.</summary>
     /// <exception cref="AmnesiaException">This acceptor may have voted before, and must not vote again.</exception>
-    public void ReportMismatch(NodeId from, JournalMark known) => Admission.ReportMismatch(from, known, _position);
+    public void ReportMismatch(NodeId from, JournalMark known) => VotingPermission.ReportMismatch(from, known, _position);
 
     /// <summary>Promises to refuse every lower ballot.</summary>
     public void Promise(Ballot ballot, Effects effects)
@@ -187,7 +187,7 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         Versions.RequireReadable(next.Level);
         var isNamed = next.Find(self) is { } member && IsOwn(member.Journal);
         if (isNamed)
-            Admission.Admit();
+            VotingPermission.Admit();
         if (isNamed || Membership.IsKnown)
             Membership = next;
     }
@@ -204,18 +204,19 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         effects.Persist(change);
     }
 
-    private void PersistCheckpoint(Effects effects) => Persist(new AcceptorCheckpoint(Admission.Genesis!, _position + 1, Promised, Accepted,
+    private void PersistCheckpoint(Effects effects) => Persist(new AcceptorCheckpoint(VotingPermission.Genesis!, _position + 1,
+        Promised, Accepted,
         _log.Start, _log.FingerprintAt(_log.Start), _log.After(_log.Start), Committed)
     {
         Membership = Membership.Revision > 0 ? Membership : null,
-        IsAdmitted = Admission.IsAdmitted,
+        IsAdmitted = VotingPermission.IsAdmitted,
     }, effects);
 
     private void Recover(AcceptorCheckpoint trimmed)
     {
-        Admission.Recover(trimmed.Genesis);
+        VotingPermission.Recover(trimmed.Genesis);
         if (trimmed.IsAdmitted)
-            Admission.Admit();
+            VotingPermission.Admit();
         Membership = trimmed.Membership ?? Membership.Founded(trimmed.Genesis.Members);
         Versions.RequireReadable(Membership.Level);
         _position = trimmed.Position;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Inspection;

@@ -20,7 +20,7 @@ public sealed class AdmissionSpec
     [Fact]
     public void Calls_for_a_busy_participant_should_wait_in_a_bounded_queue_and_delay_no_others()
     {
-        _admission = new(new CommitSettings { MaxAttempts = 4, MaxQueued = 1 });
+        _admission = new(new CommitSettings { MaxAttempts = 4, MaxWaitingCalls = 1 });
         var (first, second, _, other) = (Enter(30, "hot"), Enter(30, "a", "hot"), Enter(30, "b", "hot"), Enter(30, "b"));
 
         var refusal = Assert.Single(_refused).Verdict.Refusal!;

@@ -17,7 +17,7 @@ public sealed class ForgottenTransactionSpec
     private static readonly NodeId Node = new("n1");
     private static readonly RoleAddress Coordinator = new(Role.Coordinator, "n1");
     private static readonly Operation Operation = new(1, "o", Value.Of("do it"));
-    private static readonly CommitSettings Settings = new() { MaxOutcomes = 2, MaxWaiting = 3 };
+    private static readonly CommitSettings Settings = new() { MaxOutcomes = 2, MaxOutcomeWaiters = 3 };
 
     private readonly Effects _effects = new();
     private long _requests;
@@ -185,7 +185,7 @@ public sealed class ForgottenTransactionSpec
         Receive(role, Client, new Run(Id, ++_requests, transaction, [Operation, Operation], TimeSpan.FromDays(1)));
         for (var i = 0; i < 100; i++)
             Receive(role, Client, new Ask(Id, ++_requests, transaction));
-        Assert.Equal(Settings.MaxWaiting, role.Waiting);
+        Assert.Equal(Settings.MaxOutcomeWaiters, role.Waiting);
 
         role.Tick(Settings.Patience, _effects);
 

@@ -63,7 +63,7 @@ public sealed class QueueWaitSpec
         return _role.FindWait(branch);
     }
 
-    private Participant Enqueue(string name, UInt128 request)
+    private Branch Enqueue(string name, UInt128 request)
     {
         var transaction = new Transaction(new(name), 1, CommitProtocol.TwoPhase, Voter.Node, ["p1"], [], ++_serial);
         var tag = new RequestTag(request, 0, Timestamp: _serial, IsRepeatable: true);

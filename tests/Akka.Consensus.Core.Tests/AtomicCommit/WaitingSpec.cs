@@ -18,7 +18,7 @@ public sealed class WaitingSpec
     [MemberData(nameof(Protocols))]
     public void A_full_queue_should_refuse_the_newcomer(CommitProtocol protocol)
     {
-        var shop = Open(protocol, new CommitSettings { MaxQueued = 2 });
+        var shop = Open(protocol, new CommitSettings { MaxWaitingCalls = 2 });
         shop.Resources[0].Host.Disk.NextWriteTakes = Schedule.Second;
 
         Call[] calls = [Write(shop, "p1"), Write(shop, "p1"), Write(shop, "p1"), Write(shop, "p2", "p1")];

@@ -239,7 +239,7 @@ public sealed partial class AcceptorSpec
 
         Receive(new JournalMismatch(new JournalMark(Incarnation + 1, 50)));
 
-        Assert.Equal(Leader.Node, _acceptor.Admission.MismatchReportedBy);
+        Assert.Equal(Leader.Node, _acceptor.VotingPermission.MismatchReportedBy);
         Assert.Empty(Receive(new Prepare(Ballot(1))));
     }
 

@@ -137,7 +137,7 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
 
     private bool IsHeld(long operation) => _client is { } client && client.Holds.Any(h => h.Operation == operation && client.Believes(h));
 
-    private Participant? Find(TransactionId id) => (Role.Core as ParticipantRole)?.Find(id);
+    private Branch? Find(TransactionId id) => (Role.Core as ParticipantRole)?.Find(id);
 
     private void AtClient(Action<ClientProcess> call)
     {

@@ -50,12 +50,12 @@ internal sealed class AbortsForOneAcceptor : TransactionCores
         private readonly string _name = name;
         private readonly CommitSettings _settings = settings;
 
-        protected override Participant NewBranch(Transaction transaction, Operation operation) =>
+        protected override Branch NewBranch(Transaction transaction, Operation operation) =>
             new Wrong(_name, transaction, operation, _settings);
     }
 
     private sealed class Wrong(string name, Transaction transaction, Operation operation, CommitSettings settings)
-        : Paxos.Participant(name, transaction, operation, settings)
+        : Paxos.Branch(name, transaction, operation, settings)
     {
         protected override bool CannotBeChosen(IReadOnlySet<NodeId> unknowing) => unknowing.Count > 0;
     }
@@ -123,7 +123,7 @@ internal sealed class Boundless : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed)
     {
-        var settings = plan.Settings with { MaxWaiting = int.MaxValue };
+        var settings = plan.Settings with { MaxOutcomeWaiters = int.MaxValue };
         return new CoordinatorRole(self, plan.NodeIds, settings, NewState(self, settings), seed);
     }
 }

@@ -44,7 +44,7 @@ internal sealed class MemoryIsBounded(Bank bank) : TransactionChecker(bank)
         {
             case CoordinatorRole coordinators:
                 Bound(role, "transactions undecided", coordinators.Active, c => c.Decision is null, settings.MaxActive);
-                Bound(role, "requests that wait", coordinators.Waiting, settings.MaxWaiting);
+                Bound(role, "requests that wait", coordinators.Waiting, settings.MaxOutcomeWaiters);
                 Bound(role, "outcomes", coordinators.State.OutcomeCount, settings.MaxOutcomes);
                 break;
             case ParticipantRole participant:

@@ -158,7 +158,7 @@ internal abstract class WrongTermination : TransactionCores
     public sealed override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
         new Wrong(this, name, settings, isOneJournal);
 
-    protected abstract Three.Participant NewBranch(string name, Transaction transaction, Operation operation, CommitSettings settings);
+    protected abstract Three.Branch NewBranch(string name, Transaction transaction, Operation operation, CommitSettings settings);
 
     private sealed class Wrong(WrongTermination cores, string name, CommitSettings settings, bool isOneJournal)
         : ParticipantRole(name, settings, isOneJournal)
@@ -166,7 +166,7 @@ internal abstract class WrongTermination : TransactionCores
         private readonly string _name = name;
         private readonly CommitSettings _settings = settings;
 
-        protected override Participant NewBranch(Transaction transaction, Operation operation) =>
+        protected override Branch NewBranch(Transaction transaction, Operation operation) =>
             transaction.Protocol == CommitProtocol.ThreePhase
             ? cores.NewBranch(_name, transaction, operation, _settings)
             : base.NewBranch(transaction, operation);
@@ -176,11 +176,11 @@ internal abstract class WrongTermination : TransactionCores
 /// <summary>Aborts when the coordinator is silent, whatever the others know.</summary>
 internal sealed class AbortsWithoutAsking : WrongTermination
 {
-    protected override Three.Participant NewBranch(string name, Transaction transaction, Operation operation, CommitSettings settings) =>
+    protected override Three.Branch NewBranch(string name, Transaction transaction, Operation operation, CommitSettings settings) =>
         new Wrong(name, transaction, operation, settings);
 
     private sealed class Wrong(string name, Transaction transaction, Operation operation, CommitSettings settings)
-        : Three.Participant(name, transaction, operation, settings)
+        : Three.Branch(name, transaction, operation, settings)
     {
         protected override Decision Conclude(bool isAnyPreCommitted) => Core.AtomicCommit.Decision.Abort;
     }
@@ -189,11 +189,11 @@ internal sealed class AbortsWithoutAsking : WrongTermination
 /// <summary>Terminates a transaction though it has crashed since it voted.</summary>
 internal sealed class TakesPartAfterACrash : WrongTermination
 {
-    protected override Three.Participant NewBranch(string name, Transaction transaction, Operation operation, CommitSettings settings) =>
+    protected override Three.Branch NewBranch(string name, Transaction transaction, Operation operation, CommitSettings settings) =>
         new Wrong(name, transaction, operation, settings);
 
     private sealed class Wrong(string name, Transaction transaction, Operation operation, CommitSettings settings)
-        : Three.Participant(name, transaction, operation, settings)
+        : Three.Branch(name, transaction, operation, settings)
     {
         protected override bool MayTerminate => true;
     }

@@ -17,5 +17,5 @@ internal static class TransactionExcuses
         bank.World.IsExcused(Excuse.OutcomesExceedTheLimit, bank.Plan.HasExpiry && bank.Facts.Of(transaction).IsSealed);
 
     public static bool ExceedsRoom(this Bank bank) => bank.World.IsExcused(Excuse.TransactionsExceedTheLimit,
-        bank.Facts.All.Count > Math.Min(bank.Plan.Settings.MaxActive, bank.Plan.Settings.MaxWaiting));
+        bank.Facts.All.Count > Math.Min(bank.Plan.Settings.MaxActive, bank.Plan.Settings.MaxOutcomeWaiters));
 }

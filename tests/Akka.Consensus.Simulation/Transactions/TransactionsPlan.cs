@@ -156,7 +156,7 @@ internal sealed record TransactionsPlan
             plan = plan with { Settings = plan.Settings with { MaxOutcomes = (int)random.Between(2, 5) }, Reuses = 0 };
 
         if (random.Percent(30))
-            plan = plan with { Settings = plan.Settings with { MaxWaiting = (int)random.Between(1, 5) }, HasSmallLimits = true };
+            plan = plan with { Settings = plan.Settings with { MaxOutcomeWaiters = (int)random.Between(1, 5) }, HasSmallLimits = true };
         if (random.Percent(20))
             plan = plan with { Settings = plan.Settings with { MaxActive = (int)random.Between(2, 6) }, HasSmallLimits = true };
 
@@ -190,7 +190,7 @@ internal sealed record TransactionsPlan
                 {
                     MaxOutcomes = plan.Settings.MaxOutcomes,
                     MaxActive = plan.Settings.MaxActive,
-                    MaxWaiting = plan.Settings.MaxWaiting
+                    MaxOutcomeWaiters = plan.Settings.MaxOutcomeWaiters
                 } : plan.Settings,
             ThinkMax = plan.Protocol == CommitProtocol.ThreePhase ? random.Pick([20 * Ms, 50 * Ms, 200 * Ms]) : plan.ThinkMax,
             HasAttacker = random.Percent(20),
@@ -223,7 +223,7 @@ internal sealed record TransactionsPlan
         HasAttacker ? "an attacker makes up transactions" : "there is no attacker",
         Lost is null ? "no participant is lost for ever" : $"{Lost} is lost for ever, from {LossAt / Ms} ms on",
         $"of {Settings.MaxOutcomes} transactions the outcome is remembered; {Settings.MaxActive} may be under way, and "
-            + $"{Settings.MaxWaiting} requests wait",
+            + $"{Settings.MaxOutcomeWaiters} requests wait",
         DescribeExpiry(),
     ];
 

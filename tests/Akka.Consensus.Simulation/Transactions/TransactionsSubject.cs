@@ -78,7 +78,8 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("one holder of a key", CommitProtocol.PaxosCommit, new OneHolderOfAKey(), 200, "isolation"),
         New("only the coordinator asked", CommitProtocol.PaxosCommit, new OnlyTheCoordinatorAsked(), 200, Liveness.Rule(Bank.Decided)),
         New("participants asked while the coordinator is at it", CommitProtocol.TwoPhase, new ParticipantsAskedAtOnce(), 1000, "AC3",
-            plan => plan is { Settings.MaxWaiting: 1, Nodes: > 1, Clients: > 2, LossAt: not null, ClientRetryInterval.Milliseconds: 50 }),
+            plan => plan is { Settings.MaxOutcomeWaiters: 1, Nodes: > 1, Clients: > 2, LossAt: not null }
+                && plan.ClientRetryInterval.Milliseconds == 50),
         New("forgets too soon", CommitProtocol.TwoPhase, new ForgetsTooSoon(), 50, "AC6"),
         New("what nobody has begun believed", CommitProtocol.TwoPhase, new InventedTransactionsAccepted(), 200, "AC3"),
         New("votes forgotten at anybody's word", CommitProtocol.PaxosCommit, new VotesClearedByAnybody(), 500, "AC3",

@@ -133,7 +133,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
     public void Snapshots_should_be_taken_one_at_a_time()
     {
         var (events, snapshots) = (new List<long>(), new List<long>());
-        var plan = new ParticipantSnapshots(2, events.Add, s => snapshots.Add(s.MaxSequenceNr));
+        var plan = new SnapshotSchedule(2, events.Add, s => snapshots.Add(s.MaxSequenceNr));
         plan.Start();
 
         Assert.False(Take(1));
@@ -163,7 +163,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
     [InlineData(true, true, false)]
     public void A_snapshot_that_has_mostly_expired_should_be_replaced_once(bool hasLaterEvent, bool hasProblem, bool expected)
     {
-        var plan = new ParticipantSnapshots(1000, _ => { }, _ => { });
+        var plan = new SnapshotSchedule(1000, _ => { }, _ => { });
         var outcomes = Enumerable.Repeat(new TransactionResult(new("t"), 1, default, Decision.Commit), 10_000);
         plan.Recovered(new SnapshotMetadata("a", 50, DateTime.MinValue), new ParticipantCheckpoint([], [.. outcomes], [], []));
         if (hasLaterEvent)
@@ -181,7 +181,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
     public void Pruning_should_continue_in_steps_where_it_has_stopped()
     {
         var (deleted, pruning) = (new List<long>(), new JournalPruning(TimeSpan.FromDays(1)));
-        var plan = new ParticipantSnapshots(1, deleted.Add, _ => { }) { Pruning = pruning };
+        var plan = new SnapshotSchedule(1, deleted.Add, _ => { }) { Pruning = pruning };
         var kept = new ParticipantCheckpoint([], [], [], []) { DeletedUpTo = 100 };
         kept = kept with { Marks = [.. Enumerable.Range(1, 5).Select(day => new PruningMark(400 * day, TimeSpan.FromDays(day)))] };
         plan.Recovered(new SnapshotMetadata("a", 9000, DateTime.MinValue), kept);
@@ -198,7 +198,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
     [Fact(DisplayName = "Without an explicitly configured snapshot store, no snapshots should be taken")]
     public void Without_a_chosen_store_there_should_be_no_snapshots()
     {
-        var plan = new ParticipantSnapshots(null, _ => Assert.Fail("deleted"), _ => Assert.Fail("deleted"));
+        var plan = new SnapshotSchedule(null, _ => Assert.Fail("deleted"), _ => Assert.Fail("deleted"));
         plan.Start();
         for (var i = 0; i < 10_000; i++)
             plan.Stored();

@@ -26,19 +26,19 @@ internal sealed class Ticket(ImmutableArray<string> participants, long timestamp
     /// <summary>The time that it had on arrival.</summary>
     public TimeSpan Timeout => deadline - EnteredAt;
 
-    /// <summary>Its lanes, in one order for all calls, so that they cannot deadlock. Empty once it has left.</summary>
-    public Lane[] Lanes { get; set; } = [];
+    /// <summary>Its queues, in one order for all calls, so that they cannot deadlock. Empty once it has left.</summary>
+    public CallQueue[] Queues { get; set; } = [];
 
-    /// <summary>It has a slot in this many of its lanes, from the first on.</summary>
+    /// <summary>It has a slot in this many of its queues, from the first on.</summary>
     public int Held { get; set; }
 
-    /// <summary>The lane in whose queue it waits, or has last waited.</summary>
-    public Lane? Awaited { get; set; }
+    /// <summary>The queue in which it waits, or has last waited.</summary>
+    public CallQueue? Awaited { get; set; }
 
     /// <summary>Null until it is admitted.</summary>
     public TimeSpan? AdmittedAt { get; set; }
 
-    /// <summary>For each lane, the attempts that were in progress with this one at its admission.</summary>
+    /// <summary>For each queue, the attempts that were in progress with this one at its admission.</summary>
     public int[] Concurrency { get; set; } = [];
 
     private long Timestamp => timestamp;
@@ -57,5 +57,5 @@ internal sealed record ProbeDue(string Participant, TimeSpan Timeout) : IOutcome
     public Requests.Step.Lookup Question => new(Timeout, Key: 0, IsFenced: true, BarrierSeed: null);
 
     /// <summary>Null unless the probe checks the participant's whole family for an outage.</summary>
-    public Lane? Family { get; init; }
+    public CallQueue? Family { get; init; }
 }

@@ -33,7 +33,7 @@ internal interface ITrial<out TState>
     TState Apply(Func<object> operation);
 
     /// <summary>Applies the operation if it is a write, and returns the branch's result; null for none.</summary>
-    Operation? Run(Participant branch, Func<object> operation, bool isWrite);
+    Operation? Run(Branch branch, Func<object> operation, bool isWrite);
 
     /// <summary>Why one of these sequences of operations cannot be applied; null if all can.</summary>
     string? FindFailure(IReadOnlyList<IEnumerable<Func<object>>> sequences);

@@ -45,11 +45,11 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
     public override void Ticked(TimeSpan now)
     {
         if (consensus.Settings.Name.Length == 0 && !_isRemoved)
-            WatchAdmission(acceptor.Admission, now);
+            WatchAdmission(acceptor.VotingPermission, now);
     }
 
     /// <summary>Logs why a node with a new journal does not vote.</summary>
-    private void WatchAdmission(Admission admission, TimeSpan now)
+    private void WatchAdmission(VotingPermission admission, TimeSpan now)
     {
         var (settings, id) = (consensus.Settings, consensus.Settings.NodeId);
         if (admission.IsAdmitted && _unadmitted.IsReported)

@@ -58,7 +58,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <exception cref="OperationRefusedException">The journal is not empty.</exception>
     public async Task RestoreAsync(Backup backup, int epoch, bool isDrill = false)
     {
-        if ((await ReadAsync().ConfigureAwait(false)).Acceptor.Admission.Genesis is not null)
+        if ((await ReadAsync().ConfigureAwait(false)).Acceptor.VotingPermission.Genesis is not null)
             throw new OperationRefusedException(
                 $"{_settings.DataDirectory} already contains a journal. Restore into an empty data directory.");
         var next = Begin(epoch);

@@ -50,7 +50,7 @@ internal static class SeatOpening
             var node = new OfflineNode(system, settings);
 
             // An earlier holder of the seat may have completed the restore.
-            if ((await node.ReadAsync().ConfigureAwait(false)).Acceptor.Admission.Genesis is not null)
+            if ((await node.ReadAsync().ConfigureAwait(false)).Acceptor.VotingPermission.Genesis is not null)
                 return;
             var backup = BackupFile.Read(settings.RestoreFrom);
             await node.RestoreAsync(backup, Math.Min(backup.Membership.Epoch + 1, Core.Members.BeginEpoch.Max)).ConfigureAwait(false);

@@ -1,4 +1,4 @@
-using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 
 namespace Akka.Consensus.Transactions;

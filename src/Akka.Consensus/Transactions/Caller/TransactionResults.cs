@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 
 namespace Akka.Consensus.Transactions;

@@ -125,9 +125,9 @@ internal sealed class BranchTraces(ParticipantRole role, Action<Action> whenDura
         Spans.Stop(trace.Finish);
     }
 
-    private sealed class Trace(Participant branch, ActivityContext caller)
+    private sealed class Trace(Branch branch, ActivityContext caller)
     {
-        public Participant Branch => branch;
+        public Branch Branch => branch;
 
         public ActivityContext Caller => caller;
 

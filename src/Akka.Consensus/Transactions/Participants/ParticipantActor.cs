@@ -38,7 +38,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly VoteOwners _owners;
     private readonly ReplayCheck _replay;
     private readonly SnapshotSearch _search;
-    private readonly SnapshotWriter _snapshots;
+    private readonly CheckpointWriter _snapshots;
     private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
 
@@ -65,7 +65,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         int? interval = store is DefaultSnapshotStore or "" ? null : Wiring.Settings.ParticipantSnapshotInterval;
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
             _lease = new JournalLease(Context, this, retention);
-        _snapshots = new SnapshotWriter(this, interval, () => DeletesEvents, _lease, Checks, _log);
+        _snapshots = new CheckpointWriter(this, interval, () => DeletesEvents, _lease, Checks, _log);
         if (interval is null)
             SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
@@ -550,7 +550,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (!Checks.Failed(isWrite, cause))
             return;
         logInAkka();
-        if (!ParticipantSupervision.IsSupervised(Self) && !Actors.Peering.MovableParticipants.StartsOnDemand(Self))
+        if (!ParticipantSupervision.IsSupervised(Self) && !MovableParticipants.StartsOnDemand(Self))
         {
             _log.Error("{0} is stopping, and its transactions are blocked until it is started again as {1}. "
                 + "Start it with {2}.{3} to have it restarted automatically.",

@@ -22,7 +22,7 @@ internal sealed class StateTrial<TState>(IEntityActor<TState> actor, Participant
 
     public TState Apply(Func<object> operation) => Try(state => actor.Apply(state, operation()));
 
-    public Operation? Run(Participant branch, Func<object> operation, bool isWrite) => wiring.WriteResult(branch.Transaction, Try(state =>
+    public Operation? Run(Branch branch, Func<object> operation, bool isWrite) => wiring.WriteResult(branch.Transaction, Try(state =>
     {
         var after = isWrite ? actor.Apply(state, operation()) : state;
         return branch.Request is null ? null : actor.ResultOf(after, operation());

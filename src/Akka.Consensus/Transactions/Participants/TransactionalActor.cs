@@ -24,7 +24,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 {
     private readonly EntityCore<TState> _core;
     private readonly EntityCode<TState> _code;
-    private readonly EntitySnapshots<TState> _snapshots;
+    private readonly SnapshotVerifier<TState> _snapshots;
     private readonly OperationAdapters _adapters;
 
     // Without an override, no operation is deserialized for the hook.
@@ -47,7 +47,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _adapters = new OperationAdapters(this, Extension, Problems);
         _code = new EntityCode<TState>(this, Wiring, Checks, _adapters);
         _core = new EntityCore<TState>(Role, _code, initial);
-        _snapshots = new EntitySnapshots<TState>(this, _code, Wiring, new JournalScan(Context, this), Context.GetLogger());
+        _snapshots = new SnapshotVerifier<TState>(this, _code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
     }
 

@@ -91,7 +91,8 @@ internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
     {
         var group = Cluster.Plan.Group;
         var needless = LogIndex.Min(commit.Snapshotted, acceptor.Committed) - acceptor.LogStart;
-        if (!acceptor.Admission.IsAdmitted || acceptor.Promised != commit.Ballot || needless <= group.TailEntries + group.TrimInterval)
+        if (!acceptor.VotingPermission.IsAdmitted || acceptor.Promised != commit.Ballot
+            || needless <= group.TailEntries + group.TrimInterval)
             return;
         var bytes = 0L;
         for (var index = acceptor.LogStart.Next; index <= acceptor.Last; index = index.Next)

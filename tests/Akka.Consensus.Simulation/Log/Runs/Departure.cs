@@ -156,5 +156,5 @@ internal sealed class Departure
 
     /// <summary>A node that has lost its journal may not lead, and a node that was asked to stop does not.</summary>
     public static bool MayLead(Voter node) =>
-        node is { AcceptorCore.Admission.IsAdmitted: true, ProposerCore.HasLeft: false };
+        node is { AcceptorCore.VotingPermission.IsAdmitted: true, ProposerCore.HasLeft: false };
 }

@@ -50,7 +50,7 @@ internal static class Suspicions
         world.PassUntil(world.Schedule.Now + Heartbeat);
         world.Liveness.Demand(Harmless, 0, () => healthy.All(n => !(n.ProposerCore?.Leader > ballot)));
 
-        var others = healthy.Where(n => n != leader && n.AcceptorCore is { Admission.IsAdmitted: true }).ToList();
+        var others = healthy.Where(n => n != leader && n.AcceptorCore is { VotingPermission.IsAdmitted: true }).ToList();
         var areTooFew = others.Count < Math.Max(cluster.Quorum.Phase1, cluster.Quorum.Phase2);
         if (world.IsExcused(Excuse.NoOtherVoterCanLead, areTooFew || !others.Any(Departure.MayLead)))
             return;

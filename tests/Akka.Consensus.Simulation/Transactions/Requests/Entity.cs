@@ -86,7 +86,7 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
 
         public WriteHistory Apply(Func<object> operation) => state.Write(default, (Access)operation());
 
-        public Operation? Run(Participant branch, Func<object> operation, bool isWrite)
+        public Operation? Run(Branch branch, Func<object> operation, bool isWrite)
         {
             entity._obstacle = null;
             return state.Read(branch.Transaction.Id, (Access)operation());

@@ -52,7 +52,7 @@ internal static class RequestMutants
     private static Mutant New(string bug, string oracle, Func<string, CommitSettings, bool, ParticipantRole> participant) =>
         New(bug, oracle, new RequestCores { NewParticipant = participant, NewEntity = EntityMutants.WithoutKeyInvariant });
 
-    private static Mutant Holding(string bug, Predicate<Participant> holds) =>
+    private static Mutant Holding(string bug, Predicate<Branch> holds) =>
         New(bug, RequestOracles.Serializable, (name, settings, isEntity) =>
             new ParticipantRole(name, settings, isEntity) { Queue = new EarlyRelease(holds) });
 
@@ -61,17 +61,17 @@ internal static class RequestMutants
 
     private sealed class NoWounds : WaitQueue
     {
-        public override bool Wounds(Participant waiter, Participant holder) => false;
+        public override bool Wounds(Branch waiter, Branch holder) => false;
     }
 
     private sealed class Unaware : ActiveAttempts
     {
-        public override Participant? Of(UInt128 key) => null;
+        public override Branch? Of(UInt128 key) => null;
     }
 
-    private sealed class EarlyRelease(Predicate<Participant> holds) : WaitQueue
+    private sealed class EarlyRelease(Predicate<Branch> holds) : WaitQueue
     {
-        public override bool HoldsKeys(Participant holder) => base.HoldsKeys(holder) && holds(holder);
+        public override bool HoldsKeys(Branch holder) => base.HoldsKeys(holder) && holds(holder);
     }
 
     private sealed class NoBarrier(RequestTag request, TimeSpan deadline, CommitSettings settings) : Execution(request, deadline, settings)
@@ -97,12 +97,12 @@ internal static class RequestMutants
 
     private sealed class Passing : WaitQueue
     {
-        public override Claim? FindAhead(Claim claim) => null;
+        public override KeyClaim? FindAhead(KeyClaim claim) => null;
     }
 
     private sealed class ByAttempt : WaitQueue
     {
-        public override bool IsOlder(Participant one, Participant other) => one.Transaction.Nonce < other.Transaction.Nonce;
+        public override bool IsOlder(Branch one, Branch other) => one.Transaction.Nonce < other.Transaction.Nonce;
     }
 
     private sealed class FewReceipts(CommitSettings settings) : Receipts(settings)

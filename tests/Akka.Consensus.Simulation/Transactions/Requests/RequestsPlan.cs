@@ -71,8 +71,8 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             + $"{Databases} are databases{(HasMoves ? ", and the others move" : "")}",
         $"{Repeats} % repeats, {Commit.Reuses} % reused ids, {PlainCommits} % plain commits, {Interference} % of writes interfere",
         $"{Cancellations} % of the calls replace a cancelled one",
-        $"{Commit.Settings.MaxQueued} may wait; ids stay for {Commit.Settings.IdRetention} in {Commit.Settings.MaxReceiptBytes} bytes; "
-            + $"{Commit.Settings.MaxOutcomes} outcomes are remembered",
+        $"{Commit.Settings.MaxWaitingCalls} may wait; ids stay for {Commit.Settings.IdRetention} "
+            + $"in {Commit.Settings.MaxReceiptBytes} bytes; {Commit.Settings.MaxOutcomes} outcomes are remembered",
         Commit.DescribeExpiry(),
     ];
 
@@ -84,7 +84,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             RetryInterval = TimeSpan.FromMilliseconds(random.Pick([100, 250])),
             MaxVoteAge = TimeSpan.FromSeconds(random.Pick([2, 10])),
             MaxOutcomes = random.Percent(20) ? (int)random.Between(5, 50) : usual.MaxOutcomes,
-            MaxQueued = random.Percent(20) ? (int)random.Between(1, 4) : usual.MaxQueued,
+            MaxWaitingCalls = random.Percent(20) ? (int)random.Between(1, 4) : usual.MaxWaitingCalls,
             MaxAttempts = random.Pick([1, 4, 8, usual.MaxAttempts, usual.MaxAttempts]),
             IdRetention = random.Percent(30) ? TimeSpan.FromSeconds(random.Between(1, 4)) : usual.IdRetention,
             MaxReceiptBytes = random.Percent(20) ? random.Between(200, 2000) : usual.MaxReceiptBytes,

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 
-namespace Akka.Consensus.Actors.Hooks;
+namespace Akka.Consensus.Actors;
 
 /// <summary>
 /// Since when a node has worked on its transactions. It drops one that it cannot decide, and begins again at the next request. That must

@@ -4,7 +4,7 @@ namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 /// <param name="key">Identifies it.</param>
 /// <param name="slots">The limit on its attempts while all is well.</param>
 /// <param name="quick">An attempt that is shorter than this has caused hardly any repeat.</param>
-internal sealed class Lane(Lane.Id key, int slots, TimeSpan quick)
+internal sealed class CallQueue(CallQueue.Id key, int slots, TimeSpan quick)
 {
     // An outage ends when one attempt succeeds. With two, one broken participant does not hide that.
     private const int OutageWindow = 2;
@@ -33,19 +33,19 @@ internal sealed class Lane(Lane.Id key, int slots, TimeSpan quick)
 
     public int Slots => slots;
 
-    /// <summary>The calls that wait for this lane, oldest first.</summary>
-    public SortedSet<Ticket> Queue { get; } = new(Ticket.ByAge);
+    /// <summary>The calls that wait for this queue, oldest first.</summary>
+    public SortedSet<Ticket> Tickets { get; } = new(Ticket.ByAge);
 
-    /// <summary>All calls that have this lane, wherever they wait, and those that run.</summary>
+    /// <summary>All calls that have this queue, wherever they wait, and those that run.</summary>
     public int Calls { get; set; }
 
-    /// <summary>The slots in use, also by calls that wait for a later lane.</summary>
+    /// <summary>The slots in use, also by calls that wait for a later queue.</summary>
     public int Taken { get; set; }
 
     /// <summary>The attempts in progress, also those that have given up their slots.</summary>
     public int Running { get; set; }
 
-    /// <summary>Until when the lane counts as overloaded, because a call has had too little time.</summary>
+    /// <summary>Until when the queue counts as overloaded, because a call has had too little time.</summary>
     public TimeSpan OverloadedUntil { get; set; } = TimeSpan.MinValue;
 
     /// <summary>Null unless the participant must respond to a probe before the next attempt.</summary>
@@ -104,7 +104,7 @@ internal sealed class Lane(Lane.Id key, int slots, TimeSpan quick)
             _window--;
     }
 
-    /// <summary>Whether nothing shows that the lane has worked since this time, and it does not count as down yet.</summary>
+    /// <summary>Whether nothing shows that the queue has worked since this time, and it does not count as down yet.</summary>
     public bool MayHaveFailedSince(TimeSpan time) => _quickAt <= time && _window > OutageWindow;
 
     /// <summary>Almost no attempt begins until one has succeeded.</summary>

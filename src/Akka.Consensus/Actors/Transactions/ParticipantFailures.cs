@@ -3,7 +3,6 @@ using System.Data.Common;
 using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
-using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Support;

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Transactions;
 /// Verifies the state in an entity's snapshots. A new one is read back before it is stored. Releases up to 0.5 did not do that, so one of
 /// theirs is held back until the events before it are replayed.
 /// </summary>
-internal sealed class EntitySnapshots<TState>(IEntityActor<TState> actor, EntityCode<TState> code, ParticipantWiring wiring,
+internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, EntityCode<TState> code, ParticipantWiring wiring,
     JournalScan scan, ILoggingAdapter log)
 {
     private (SnapshotAudit Events, StateFold<TState> Fold)? _audit;

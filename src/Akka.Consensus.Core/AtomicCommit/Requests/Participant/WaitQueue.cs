@@ -3,9 +3,9 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.AtomicCommit.Requests;
 
 /// <summary>What an attempt needs before it can vote.</summary>
-internal sealed class Claim(Participant branch)
+internal sealed class KeyClaim(Branch branch)
 {
-    public Participant Branch => branch;
+    public Branch Branch => branch;
 
     public IReadOnlyList<string> Keys { get; set; } = [];
 
@@ -25,29 +25,29 @@ internal sealed class Claim(Participant branch)
 /// </summary>
 internal class WaitQueue
 {
-    private readonly List<Claim> _claims = [];
+    private readonly List<KeyClaim> _claims = [];
 
-    public IReadOnlyList<Claim> Claims => _claims;
+    public IReadOnlyList<KeyClaim> Claims => _claims;
 
     /// <summary>The same total order at all participants. A transaction that is no attempt cannot be retried, so it is oldest.</summary>
-    public virtual bool IsOlder(Participant one, Participant other) =>
+    public virtual bool IsOlder(Branch one, Branch other) =>
         (one.Request?.Timestamp ?? -1, one.Transaction.Id).CompareTo((other.Request?.Timestamp ?? -1, other.Transaction.Id)) < 0;
 
     /// <summary>Whether a waiting transaction wounds one that it waits for.</summary>
-    public virtual bool Wounds(Participant waiter, Participant holder) => holder.Request is not null && IsOlder(waiter, holder);
+    public virtual bool Wounds(Branch waiter, Branch holder) => holder.Request is not null && IsOlder(waiter, holder);
 
     /// <summary>Whether a transaction still excludes others from its keys.</summary>
-    public virtual bool HoldsKeys(Participant holder) => holder.IsInDoubt;
+    public virtual bool HoldsKeys(Branch holder) => holder.IsInDoubt;
 
-    public Claim Add(Participant branch)
+    public KeyClaim Add(Branch branch)
     {
         Invariant.Require(branch is { State: BranchState.Voting, Claim: null }, "an attempt is queued once, before its vote");
-        var claim = new Claim(branch);
+        var claim = new KeyClaim(branch);
         _claims.Insert(_claims.FindLastIndex(other => IsOlder(other.Branch, branch)) + 1, claim);
         return branch.Claim = claim;
     }
 
-    public void Remove(Participant branch)
+    public void Remove(Branch branch)
     {
         if (branch.Claim is { } claim)
             _claims.Remove(claim);
@@ -55,7 +55,7 @@ internal class WaitQueue
     }
 
     /// <summary>The oldest claim that goes before this one; null if there is none. A claim that is not queued comes last.</summary>
-    public virtual Claim? FindAhead(Claim claim)
+    public virtual KeyClaim? FindAhead(KeyClaim claim)
     {
         foreach (var older in _claims)
         {

@@ -4,7 +4,7 @@ using Akka.Consensus.Internals;
 using Akka.Consensus.Serialization;
 using Akka.Pattern;
 
-namespace Akka.Consensus.Actors.Peering;
+namespace Akka.Consensus.Actors;
 
 /// <summary>
 /// Names and finds the participants that are sharded entities or singletons. The names are stored in transactions:

@@ -22,7 +22,7 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
 
     private Receipts Receipts => role.Receipts;
 
-    public static Receipt ReceiptOf(Participant branch, TimeSpan at, string? refusal) =>
+    public static Receipt ReceiptOf(Branch branch, TimeSpan at, string? refusal) =>
         new(branch.Request!.Key, branch.Request.Digest, branch.Request.IsRepeatable, at, branch.Detail?.Result, refusal);
 
     /// <summary>Why an attempt must not reach the application; null if it may.</summary>

@@ -8,8 +8,8 @@ namespace Akka.Consensus.Core.AtomicCommit.TwoPhase;
 /// <remarks>
 /// Cooperative termination: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems" (1987), §7.4.
 /// </remarks>
-internal sealed class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
-    : AtomicCommit.Participant(name, transaction, operation, settings)
+internal sealed class Branch(string name, Transaction transaction, Operation operation, CommitSettings settings)
+    : AtomicCommit.Branch(name, transaction, operation, settings)
 {
     /// <inheritdoc/>
     protected override void InquireDecision(TimeSpan now, Effects effects)

@@ -1,9 +1,10 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 
-namespace Akka.Consensus.Actors.Hooks;
+namespace Akka.Consensus.Actors;
 
 /// <summary>The hooks of a coordinator: records its active transactions, and finds out why a participant does not respond.</summary>
 internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self, ActiveTransactions active, FaultFinder faults,

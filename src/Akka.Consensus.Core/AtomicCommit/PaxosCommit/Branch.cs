@@ -5,8 +5,8 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// asks the coordinator, and if that is silent, one node after another to finish the transaction.
 /// </summary>
 /// <remarks>Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §4.</remarks>
-internal class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
-    : AtomicCommit.Participant(name, transaction, operation, settings)
+internal class Branch(string name, Transaction transaction, Operation operation, CommitSettings settings)
+    : AtomicCommit.Branch(name, transaction, operation, settings)
 {
     private readonly HashSet<NodeId> _acceptorsThatForgot = [];
     private int _asked;

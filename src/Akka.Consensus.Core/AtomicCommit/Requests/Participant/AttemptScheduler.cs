@@ -27,7 +27,7 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
     {
         if (role.Find(id) is not { State: BranchState.Voting } branch)
             return false;
-        var claim = branch.Claim ?? new Claim(branch);
+        var claim = branch.Claim ?? new KeyClaim(branch);
         (claim.Keys, claim.IsWrite) = (keys, claim.IsWrite || isWrite);
         if (branch.Request is null)
         {
@@ -62,7 +62,7 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
     /// <summary>Something has ended for which attempts may have waited. <see cref="Admit"/> must follow.</summary>
     public void Unblock() => _mayAdmit = true;
 
-    public void Enqueue(TimeSpan now, Participant branch, Effects effects)
+    public void Enqueue(TimeSpan now, Branch branch, Effects effects)
     {
         var claim = Queue.Add(branch);
         if (Queue.Claims.Count > LongQueue)
@@ -77,7 +77,7 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
     }
 
     /// <summary>What a queued attempt waits for; null if it does not wait. The cost grows with the length of the queue.</summary>
-    public QueueWait? FindWait(Participant branch)
+    public QueueWait? FindWait(Branch branch)
     {
         if (branch.Claim is not { IsRunning: false } claim)
             return null;
@@ -98,9 +98,9 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         IEnumerable<TransactionId> HoldersOf(string key) => role.Keys.HoldersOf(key, mayShare: !claim.IsWrite);
     }
 
-    private bool MustWait(Claim claim) => HoldersFor(claim).Any() || Queue.FindAhead(claim) is not null;
+    private bool MustWait(KeyClaim claim) => HoldersFor(claim).Any() || Queue.FindAhead(claim) is not null;
 
-    private IEnumerable<Participant> HoldersFor(Claim claim)
+    private IEnumerable<Branch> HoldersFor(KeyClaim claim)
     {
         if (claim.Branch.Request is { } request && role.Attempts.Of(request.Key) is { } attempt && attempt != claim.Branch)
             yield return attempt;
@@ -120,13 +120,13 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         }
     }
 
-    private void Wait(TimeSpan now, Claim claim, Effects effects)
+    private void Wait(TimeSpan now, KeyClaim claim, Effects effects)
     {
         claim.IsRunning = false;
-        if (Queue.Claims.Count > settings.MaxQueued)
+        if (Queue.Claims.Count > settings.MaxWaitingCalls)
         {
-            role.VoteNo(now, claim.Branch, AbortCause.Overloaded, $"{settings.MaxQueued} transactions are waiting for this participant. "
-                + "Try again later, or raise akka.consensus.transactions.max-waiting.", effects);
+            role.VoteNo(now, claim.Branch, AbortCause.Overloaded, $"{settings.MaxWaitingCalls} transactions are waiting for this "
+                + "participant. Try again later, or raise akka.consensus.transactions.max-waiting.", effects);
         }
         else if (now >= _woundAt && HoldersFor(claim).Any(holder => Queue.Wounds(claim.Branch, holder)))
         {
@@ -172,9 +172,9 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         }
     }
 
-    private bool IsStalled(TimeSpan now, Participant branch) => branch.IsPreparing && now - branch.Since >= settings.StallTime;
+    private bool IsStalled(TimeSpan now, Branch branch) => branch.IsPreparing && now - branch.Since >= settings.StallTime;
 
-    public void OnWound(TimeSpan now, Participant? branch, Effects effects)
+    public void OnWound(TimeSpan now, Branch? branch, Effects effects)
     {
         if (branch?.Claim is not { } claim || (claim.IsRunning && !IsStalled(now, branch)))
             return;
@@ -196,7 +196,7 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         Admit(now, effects);
     }
 
-    private void Run(TimeSpan now, Claim claim, Effects effects)
+    private void Run(TimeSpan now, KeyClaim claim, Effects effects)
     {
         var branch = claim.Branch;
         if (history.FindObjection(now, branch.Request!) is var (cause, reason, barrier))

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.Members;
 /// vote as soon as all of its voters have been started. A voter that has lost its journal can never vote again. A node that joins
 /// later is admitted by the log, which names its journal. Not thread-safe.
 /// </summary>
-internal sealed class Admission(NodeId self, Quorum quorum)
+internal sealed class VotingPermission(NodeId self, Quorum quorum)
 {
     private readonly SortedSet<NodeId> _registeredAt = [];
     private Genesis? _genesis;

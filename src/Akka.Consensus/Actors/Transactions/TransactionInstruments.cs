@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Consensus.Telemetry;
 
-namespace Akka.Consensus.Actors.Metrics;
+namespace Akka.Consensus.Actors;
 
 /// <summary>The metrics of the transactions that this process begins, coordinates or takes part in.</summary>
 internal static class TransactionInstruments

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Transactions;
 /// <param name="interval">The number of events between snapshots; null for no snapshots.</param>
 /// <param name="deleteEvents">Deletes the events up to a sequence number.</param>
 /// <param name="deleteSnapshots">Deletes snapshots.</param>
-internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEvents, Action<SnapshotSelectionCriteria> deleteSnapshots)
+internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents, Action<SnapshotSelectionCriteria> deleteSnapshots)
 {
     // Fewer outcomes and receipts are not worth a snapshot of their own.
     private const int MinSaving = 1000;

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Serialization;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Actors.Peering;
+namespace Akka.Consensus.Actors;
 
 /// <summary>
 /// Sends to the participants of transactions. The application may stop a participant and start it again under its name, and then other

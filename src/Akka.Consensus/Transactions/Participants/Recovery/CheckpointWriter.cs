@@ -9,7 +9,7 @@ namespace Akka.Consensus.Transactions;
 /// Writes a participant's snapshots, and handles the responses of its stores. Akka's methods for snapshots and deletions cannot be
 /// overridden, so a response is the first sign that the application has called one. A new snapshot then repairs what recovery needs.
 /// </summary>
-internal sealed class SnapshotWriter
+internal sealed class CheckpointWriter
 {
     private const string NoStore = "Set akka.persistence.snapshot-store.plugin to a durable store.";
 
@@ -24,11 +24,11 @@ internal sealed class SnapshotWriter
     // The application has deleted the events up to this number.
     private long _deleted;
 
-    public SnapshotWriter(Eventsourced actor, int? interval, Func<bool> deletesEvents, JournalLease? lease, ParticipantChecks checks,
+    public CheckpointWriter(Eventsourced actor, int? interval, Func<bool> deletesEvents, JournalLease? lease, ParticipantChecks checks,
         ILoggingAdapter log)
     {
         (_actor, _lease, _checks, _log, _hasStore) = (actor, lease, checks, log, interval is not null);
-        Plan = new ParticipantSnapshots(interval, DeleteEvents, actor.DeleteSnapshots) { Pruning = lease?.Pruning };
+        Plan = new SnapshotSchedule(interval, DeleteEvents, actor.DeleteSnapshots) { Pruning = lease?.Pruning };
 
         void DeleteEvents(long upTo)
         {
@@ -39,7 +39,7 @@ internal sealed class SnapshotWriter
         }
     }
 
-    public ParticipantSnapshots Plan { get; }
+    public SnapshotSchedule Plan { get; }
 
     /// <summary>Whether all history is a former actor's. Its class may still run on other nodes, and cannot read a checkpoint.</summary>
     public bool IsConverting { get; set; }

@@ -6,21 +6,21 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 /// </summary>
 internal class ActiveAttempts
 {
-    private readonly Dictionary<UInt128, Participant> _byKey = [];
-    private readonly OrderedDictionary<TransactionId, (Participant Branch, TimeSpan Until)> _unvoted = [];
+    private readonly Dictionary<UInt128, Branch> _byKey = [];
+    private readonly OrderedDictionary<TransactionId, (Branch Branch, TimeSpan Until)> _unvoted = [];
 
-    public virtual Participant? Of(UInt128 key) => _byKey.GetValueOrDefault(key);
+    public virtual Branch? Of(UInt128 key) => _byKey.GetValueOrDefault(key);
 
-    public void Add(Participant branch) => _byKey[branch.Request!.Key] = branch;
+    public void Add(Branch branch) => _byKey[branch.Request!.Key] = branch;
 
-    public void Remove(Participant branch)
+    public void Remove(Branch branch)
     {
         if (branch.Request is { } request && _byKey.GetValueOrDefault(request.Key) == branch)
             _byKey.Remove(request.Key);
     }
 
     /// <summary>Keeps an attempt that was aborted before its vote. The wait ends, because nothing else needs the confirmation.</summary>
-    public void AwaitUndo(Participant branch, TimeSpan until)
+    public void AwaitUndo(Branch branch, TimeSpan until)
     {
         Add(branch);
         _unvoted[branch.Transaction.Id] = (branch, until);

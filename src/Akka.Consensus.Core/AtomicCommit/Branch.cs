@@ -25,7 +25,7 @@ internal enum BranchState
 }
 
 /// <summary>One transaction of one participant. Each protocol has its own subclass. Not thread-safe.</summary>
-internal abstract class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
+internal abstract class Branch(string name, Transaction transaction, Operation operation, CommitSettings settings)
 {
     // After so many repeated acknowledgements, the transaction's own nodes may be gone. Every second one then goes to any voter.
     private const int RepeatsBeforeAnyVoter = 3;
@@ -46,7 +46,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     public RequestTag? Request { get; set; }
 
     /// <summary>An attempt's place in the queue, until it votes.</summary>
-    public Claim? Claim { get; set; }
+    public KeyClaim? Claim { get; set; }
 
     /// <inheritdoc cref="Prepare.Reserves"/>
     public PaxosCommit.AcceptorSet Reserves { get; set; }

@@ -12,8 +12,8 @@ namespace Akka.Consensus.Core.AtomicCommit.ThreePhase;
 /// Skeen, "Nonblocking Commit Protocols" (SIGMOD 1981), §6. Total failure: Bernstein, Hadzilacos, Goodman, "Concurrency Control and
 /// Recovery in Database Systems" (1987), §7.5.
 /// </remarks>
-internal class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
-    : AtomicCommit.Participant(name, transaction, operation, settings)
+internal class Branch(string name, Transaction transaction, Operation operation, CommitSettings settings)
+    : AtomicCommit.Branch(name, transaction, operation, settings)
 {
     private readonly SortedDictionary<string, StateReport> _reports = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _uncertain = new(StringComparer.Ordinal);
