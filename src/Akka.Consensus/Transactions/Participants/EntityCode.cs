@@ -15,6 +15,10 @@ internal interface IEntityActor<TState>
     /// <summary>Whether the state already has the effect of the event that is being replayed.</summary>
     bool IsInSnapshot { get; }
 
+    bool AppliesFormerEvents { get; }
+
+    bool KeepsEvents { get; }
+
     bool MayChangeStateInPlace { get; }
 
     bool MayOperationsInterfere { get; }
@@ -28,6 +32,8 @@ internal interface IEntityActor<TState>
     TState Apply(TState state, object operation);
 
     TState ApplyFormerEvent(TState state, object formerEvent);
+
+    TState RestoreFormerSnapshot(object snapshot);
 
     object? ResultOf(TState state, object operation);
 }

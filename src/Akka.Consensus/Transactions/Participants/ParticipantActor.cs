@@ -36,8 +36,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly ParticipantEffects _effects;
     private readonly BranchTraces _traces;
     private readonly VoteOwners _owners;
-    private readonly ReplayCheck _replay;
-    private readonly SnapshotSearch _search;
     private readonly CheckpointWriter _snapshots;
     private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
@@ -57,15 +55,14 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _owners = new VoteOwners(Role);
         _effects = new ParticipantEffects(_timers, _owners, Append, Send, Expect, Tell);
         _traces = new BranchTraces(Role, WhenDurable);
-        _replay = new ReplayCheck(Role);
-        _search = new SnapshotSearch(this, new JournalScan(Context, this), () => AppliesFormerEvents);
+        OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings);
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<MovableJournalSetup>().Value?.PluginId is { } shared)
             JournalPluginId = shared;
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
         int? interval = store is DefaultSnapshotStore or "" ? null : Wiring.Settings.ParticipantSnapshotInterval;
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
             _lease = new JournalLease(Context, this, retention);
-        _snapshots = new CheckpointWriter(this, interval, () => DeletesEvents, _lease, Checks, _log);
+        _snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Checks, _log);
         if (interval is null)
             SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
@@ -102,17 +99,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Takes the effects of calls of the role, until <see cref="Execute"/>.</summary>
     private protected Effects Output => _effects.Buffer;
 
-    /// <inheritdoc cref="ReplayCheck.HasOwnHistory"/>
-    private protected bool HasOwnHistory => _replay.HasOwnHistory;
-
-    /// <summary>Whether the state already has the effect of the event that is being replayed.</summary>
-    private protected bool IsInSnapshot => IsRecovering && LastSequenceNr <= _search.AppliedUpTo;
-
-    /// <summary>Whether a replay of another actor's events loses nothing.</summary>
-    private protected virtual bool AppliesFormerEvents => true;
-
-    /// <summary>The events of a movable participant keep its former instances from writing. Without a lease, nothing else does.</summary>
-    private protected virtual bool DeletesEvents => (Role.StableName is null || _lease is not null) && _replay.Problem is null;
+    private protected ParticipantRecovery OwnRecovery { get; }
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
@@ -211,7 +198,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (IsRecovering)
-            return _search.Intercept(message) is not { } passed || base.AroundReceive(receive, passed);
+            return OwnRecovery.Intercept(message) is not { } passed || base.AroundReceive(receive, passed);
 
         // Become replaces OnCommand, and transactions must continue in each behavior.
         return base.AroundReceive(command =>
@@ -237,25 +224,17 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         switch (message)
         {
             case SnapshotOffer offer:
-                _replay.Restored(offer.Metadata.SequenceNr, isOwn: offer.Snapshot is ParticipantCheckpoint);
-                if (offer.Snapshot is ParticipantCheckpoint kept)
-                    Restore(kept);
-                else
-                    RestoreForeign(offer.Snapshot);
+                OwnRecovery.Restore(offer);
                 _snapshots.Plan.Recovered(offer.Metadata, offer.Snapshot as ParticipantCheckpoint);
                 break;
-            case RecoveryCompleted when !Checks.CheckJournal(hasGaps: _replay.Count < LastSequenceNr) || !CheckState():
+            case RecoveryCompleted when !Checks.CheckJournal(OwnRecovery.HasSkippedNumbers) || !CheckState():
                 Context.Stop(Self);
                 break;
             case RecoveryCompleted:
                 EndRecovery();
                 break;
             default:
-                _replay.Replayed(LastSequenceNr, message, IsInSnapshot);
-                if (message is IEvent stored)
-                    Replay(stored);
-                else
-                    ReplayForeign(message);
+                OwnRecovery.Replay(message);
                 _snapshots.Plan.Replayed(LastSequenceNr);
                 break;
         }
@@ -300,37 +279,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Whether to drop a message, because the participant may have lost what it needs for a true answer.</summary>
     private protected virtual bool Ignores(IMessage message) => false;
 
-    private protected virtual void Replay(IEvent stored)
-    {
-        _owners.Recover(stored);
-        Role.Recover(stored);
-    }
-
-    /// <summary>The state that results from the events so far.</summary>
-    private protected virtual ParticipantCheckpoint CreateCheckpoint() => Role.CreateCheckpoint();
-
-    private protected virtual void Restore(ParticipantCheckpoint kept)
-    {
-        _owners.Recover(kept);
-        Role.Recover(kept);
-    }
-
-    /// <summary>Replays an event that another kind of actor has stored.</summary>
-    private protected virtual void ReplayForeign(object stored)
-    {
-    }
-
-    private protected virtual void RestoreForeign(object snapshot) =>
-        throw new EntityStateException($"The snapshot of {PersistenceId} is a {snapshot.GetType()}, which this actor did not write.");
-
-    /// <returns>What is wrong with the recovered state, and whether the participant starts with it.</returns>
-    private protected virtual (string? Problem, bool MayStart) CompleteRecovery() => (null, true);
-
     private protected virtual void OnVoteLost(TransactionId id) => Checks.ReportLostVote(id);
 
     private protected virtual object ForJournal(IEvent stored) => stored;
-
-    private protected void TakeSnapshotSoon() => _snapshots.Plan.Hasten();
 
     /// <summary>Runs an action when everything stored before is durable.</summary>
     private protected void WhenDurable(Action then) => _effects.WhenDurable(then);
@@ -351,7 +302,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             return;
         _traces.Update();
         if (_snapshots.Plan.TryBegin(Role.Receipts.Count, Role.OutcomeCount))
-            _snapshots.Take(() => _owners.Sign(CreateCheckpoint()), WhenDurable);
+            _snapshots.Take(WhenDurable);
         var (isSettled, awaitsForget) = (Role.IsSettled, Role.Branches.Count > 0);
         if (isSettled)
             Wiring.Active.Forget(Wiring.Name);
@@ -438,11 +389,10 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <returns>Whether the participant may start.</returns>
     private bool CheckState()
     {
-        _replay.Reach(LastSequenceNr);
-        var (ofState, mayStart) = CompleteRecovery();
-        if ((ofState ?? _replay.Problem) is { } problem)
+        var result = OwnRecovery.Complete();
+        if (result.Problem is { } problem)
         {
-            Checks.ReportState(problem, mayStart);
+            Checks.ReportState(problem, result.MayServe);
             _snapshots.Plan.KeepRecovered();
         }
         else
@@ -450,7 +400,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             Problems.ResolveEntity(PersistenceId);
         }
 
-        return mayStart;
+        return result.MayServe;
     }
 
     private void EndRecovery()
@@ -460,11 +410,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Checks.CheckShard();
         Checks.CheckOwners(_owners);
         _snapshots.Plan.Start();
-        if (_search.HasRun && HasOwnHistory && _replay.Problem is null)
-            TakeSnapshotSoon(); // it saves the next search
+        if (OwnRecovery.WantsSnapshot)
+            _snapshots.Plan.Hasten();
         if (_isOneJournal)
         {
-            _snapshots.IsConverting = LastSequenceNr > 0 && !HasOwnHistory;
+            _snapshots.IsConverting = LastSequenceNr > 0 && !OwnRecovery.HasOwnHistory;
             Begin();
             return;
         }

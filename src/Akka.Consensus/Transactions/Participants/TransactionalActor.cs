@@ -23,9 +23,8 @@ namespace Akka.Consensus.Transactions;
 public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActor<TState>
 {
     private readonly EntityCore<TState> _core;
-    private readonly EntityCode<TState> _code;
-    private readonly SnapshotVerifier<TState> _snapshots;
-    private readonly OperationAdapters _adapters;
+    private readonly EntityState<TState> _stored;
+    private readonly bool _appliesFormerEvents;
 
     // Without an override, no operation is deserialized for the hook.
     private readonly bool _hasHook;
@@ -33,21 +32,20 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     // The argument of the running call of the application, whose code may use the property State instead.
     private (bool IsSet, TState State) _argument;
     private ParticipantRefusal? _refusal;
-    private Type? _ignoredEvent;
     private bool _hasPersisted;
-
-    // Null until the first snapshot or event.
-    private bool? _hasBeginning;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="initial">The state before the first operation.</param>
     protected TransactionalActor(TState initial)
         : base(isOneJournal: true)
     {
-        _adapters = new OperationAdapters(this, Extension, Problems);
-        _code = new EntityCode<TState>(this, Wiring, Checks, _adapters);
-        _core = new EntityCore<TState>(Role, _code, initial);
-        _snapshots = new SnapshotVerifier<TState>(this, _code, Wiring, new JournalScan(Context, this), Context.GetLogger());
+        var adapters = new OperationAdapters(this, Extension, Problems);
+        var code = new EntityCode<TState>(this, Wiring, Checks, adapters);
+        var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
+        _core = new EntityCore<TState>(Role, code, initial);
+        OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters);
+        _appliesFormerEvents =
+            new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
     }
 
@@ -76,15 +74,14 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// </summary>
     protected virtual bool KeepsEvents => EventTags.Count > 0;
 
-    private protected sealed override bool DeletesEvents => base.DeletesEvents && !KeepsEvents && _snapshots.Mismatch is null;
-
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    private protected sealed override bool AppliesFormerEvents =>
-        new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
+    bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
 
-    bool IEntityActor<TState>.IsInSnapshot => IsInSnapshot;
+    bool IEntityActor<TState>.KeepsEvents => KeepsEvents;
+
+    bool IEntityActor<TState>.IsInSnapshot => OwnRecovery.IsInSnapshot;
 
     bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
 
@@ -149,7 +146,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     protected virtual TState ApplyFormerEvent(TState state, object formerEvent)
     {
         ArgumentNullException.ThrowIfNull(formerEvent);
-        _ignoredEvent ??= formerEvent.GetType();
+        _stored.IgnoredEvent ??= formerEvent.GetType();
         return state;
     }
 
@@ -200,9 +197,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
-        if (IsRecovering)
-            return _snapshots.Intercept(message, State) is not { } passed || base.AroundReceive(receive, passed);
-        if (message is WriteMessageSuccess { Persistent.Payload: var payload })
+        if (!IsRecovering && message is WriteMessageSuccess { Persistent.Payload: var payload })
             CheckPersisted(payload is Tagged tagged ? tagged.Payload : payload);
         return base.AroundReceive(receive, message);
     }
@@ -223,48 +218,6 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private protected sealed override object ForJournal(IEvent stored) =>
         stored is Prepared or BranchDecided or Changed && EventTags is { Count: > 0 } tags ? new Tagged(stored, tags) : stored;
 
-    private protected sealed override void Replay(IEvent stored)
-    {
-        _hasBeginning ??= LastSequenceNr == 1;
-        _core.Recover(stored);
-        base.Replay(stored);
-    }
-
-    private protected sealed override void ReplayForeign(object stored)
-    {
-        _hasBeginning ??= LastSequenceNr == 1;
-        _core.Restore(_code.ApplyFormer(State, stored));
-    }
-
-    private protected sealed override void RestoreForeign(object snapshot) => BeginWith(_code.Fold(RestoreFormerSnapshot(snapshot)));
-
-    private protected sealed override void Restore(ParticipantCheckpoint kept)
-    {
-        BeginWith(_snapshots.Read(kept, ignoresFormerEvents: _ignoredEvent is not null));
-        if (_snapshots.IsAudited)
-            TakeSnapshotSoon();
-        _core.Recover(kept);
-        base.Restore(kept);
-    }
-
-    private protected sealed override ParticipantCheckpoint CreateCheckpoint()
-    {
-        // A snapshot would hide the problem, and the events that can repair it would be deleted.
-        if (HistoryProblem() is { } problem)
-            throw new InvalidOperationException(problem);
-        return base.CreateCheckpoint() with { State = _snapshots.Write(_core.Latest), IsVerified = true };
-    }
-
-    private protected sealed override (string? Problem, bool MayStart) CompleteRecovery()
-    {
-        _code.Replay = null;
-        _core.Start();
-        _hasBeginning ??= LastSequenceNr == 0;
-
-        // Release 0.5 has started entities without their first events, and their transactions must still be completed.
-        return (HistoryProblem() ?? _snapshots.FindProblem(State), _hasBeginning == true || HasOwnHistory);
-    }
-
     IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);
 
     Vote IEntityActor<TState>.Check(TState state, object operation, out ParticipantRefusal? refusal)
@@ -284,8 +237,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     object? IEntityActor<TState>.ResultOf(TState state, object operation) => WithState(state, () => ResultOf(state, operation));
 
-    private static string DescribeIgnored(Type type) => $"Its recovery ignores events that are not operations, such as {type}. "
-        + $"Override {nameof(ApplyFormerEvent)} to apply those of a former actor, and to return the state unchanged for those of Persist.";
+    TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
 
     private T WithState<T>(TState state, Func<T> call)
     {
@@ -300,20 +252,6 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         }
     }
 
-    private void BeginWith(StateFold<TState> replay)
-    {
-        (_code.Replay, _hasBeginning) = (replay, true);
-        _core.Restore(replay.State);
-    }
-
-    private string? HistoryProblem()
-    {
-        if (_hasBeginning == true)
-            return _ignoredEvent is null ? _adapters.Problem ?? _code.UnknownMember : DescribeIgnored(_ignoredEvent);
-        return "Its first events were deleted, and no snapshot replaces them. Set SnapshotPluginId in its "
-            + "constructor to the store that has the snapshot, or use a new persistence id to begin with the initial state.";
-    }
-
     /// <summary>Recovery cannot tell the application's event from a former actor's. That must not show only at the next start.</summary>
     private void CheckPersisted(object? stored)
     {
@@ -323,7 +261,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         Problems.Report($"{GetType().Name} calls Persist, which does not change its state. Recovery passes such events to "
             + $"{nameof(ApplyFormerEvent)}, which must return the state unchanged. To change it, call {nameof(TryChange)}.",
             degrades: false);
-        if (!AppliesFormerEvents)
-            Checks.ReportState(DescribeIgnored(stored.GetType()));
+        if (!_appliesFormerEvents)
+            Checks.ReportState(EntityState<TState>.DescribeIgnored(stored.GetType()));
     }
 }

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Serialization;
 
@@ -9,20 +7,12 @@ namespace Akka.Consensus.Transactions.Postgres;
 // It may have had a yes vote. Only a commit ends it: an abort could be that of a later transaction with the same id.
 public sealed partial class PostgresParticipant
 {
-    private const string Incomplete = "incomplete";
     private const int MaxDeferred = 1024;
 
     private readonly HashSet<string> _endingOrphans = [];
+    private readonly Incarnations _incarnations = new();
     private List<Packet>? _deferred = [];
     private string[] _orphans = [];
-    private bool _isIncomplete;
-
-    // The incarnations whose votes are in this journal: the latest, and those that have left something prepared. Null for a journal of a
-    // release that did not record them.
-    private long[]? _incarnations = [];
-
-    private Operation? StoredIncarnations =>
-        _incarnations is null ? null : new(0, _isIncomplete ? Incomplete : "", Value.Of(JsonSerializer.Serialize(_incarnations)));
 
     private protected override void Take(Packet packet)
     {
@@ -56,37 +46,14 @@ public sealed partial class PostgresParticipant
             base.OnVoteLost(id);
     }
 
-    private protected override void Replay(IEvent stored)
-    {
-        if (stored is Changed changed)
-            RestoreIncarnations(changed.Operation);
-        else if (_incarnations is [] && stored is not ParticipantStarted)
-            _incarnations = null;
-        base.Replay(stored);
-    }
-
-    private protected override ParticipantCheckpoint CreateCheckpoint() => base.CreateCheckpoint() with { State = StoredIncarnations };
-
-    private protected override void Restore(ParticipantCheckpoint kept)
-    {
-        RestoreIncarnations(kept.State);
-        base.Restore(kept);
-    }
-
-    private void RestoreIncarnations(Operation? stored) => (_incarnations, _isIncomplete) =
-        stored is { } known ? (JsonSerializer.Deserialize<long[]>(known.Content.Bytes.Span), known.Manifest == Incomplete) : (null, false);
-
     /// <summary>
     /// Records this incarnation before it prepares anything. The write also proves that no successor has started since the recovery. This
     /// instance would not know its votes.
     /// </summary>
     private void ConfirmJournal(IEnumerable<string> found, Action then)
     {
-        var left = found.Select(_prepared.IncarnationOf).Distinct().Where(each => _incarnations?.Contains(each) ?? true);
-        _isIncomplete |= _incarnations is not null && _incarnations.LastOrDefault() != _prepared.Incarnation - 1;
-        _incarnations = [.. left, _prepared.Incarnation];
-        Role.MayHaveLostVotes |= _isIncomplete;
-        Store(new Changed(StoredIncarnations!));
+        Store(_incarnations.Begin(_prepared.Incarnation, found.Select(_prepared.IncarnationOf)));
+        Role.MayHaveLostVotes |= _incarnations.IsIncomplete;
         WhenDurable(then);
     }
 

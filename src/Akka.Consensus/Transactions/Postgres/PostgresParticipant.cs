@@ -81,6 +81,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         _database = database;
         _execute = execute;
         _prepared = new PreparedTransactions(database, persistenceId);
+        OwnRecovery.State = _incarnations;
     }
 
     /// <inheritdoc/>
@@ -366,7 +367,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     {
         var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing);
         var unknown = found.Except(known).Where(name => !_prepared.IsOfLaterIncarnation(name)).ToList();
-        SetOrphans([.. unknown.Where(name => !_incarnations!.Contains(_prepared.IncarnationOf(name)))]);
+        SetOrphans([.. unknown.Where(name => !_incarnations.Contains(_prepared.IncarnationOf(name)))]);
         foreach (var name in unknown.Except(_orphans))
         {
             _log.Warning("{0} is rolling back '{1}', which a previous instance prepared but did not vote for.", PersistenceId, name);

@@ -1,5 +1,3 @@
-using Akka.Consensus.Core;
-using Akka.Consensus.Core.AtomicCommit;
 using Akka.Event;
 using Akka.Persistence;
 
@@ -14,6 +12,7 @@ internal sealed class CheckpointWriter
     private const string NoStore = "Set akka.persistence.snapshot-store.plugin to a durable store.";
 
     private readonly Eventsourced _actor;
+    private readonly ParticipantRecovery _recovery;
     private readonly ParticipantChecks _checks;
     private readonly ILoggingAdapter _log;
     private readonly JournalLease? _lease;
@@ -24,15 +23,15 @@ internal sealed class CheckpointWriter
     // The application has deleted the events up to this number.
     private long _deleted;
 
-    public CheckpointWriter(Eventsourced actor, int? interval, Func<bool> deletesEvents, JournalLease? lease, ParticipantChecks checks,
+    public CheckpointWriter(Eventsourced actor, int? interval, ParticipantRecovery recovery, JournalLease? lease, ParticipantChecks checks,
         ILoggingAdapter log)
     {
-        (_actor, _lease, _checks, _log, _hasStore) = (actor, lease, checks, log, interval is not null);
+        (_actor, _recovery, _lease, _checks, _log, _hasStore) = (actor, recovery, lease, checks, log, interval is not null);
         Plan = new SnapshotSchedule(interval, DeleteEvents, actor.DeleteSnapshots) { Pruning = lease?.Pruning };
 
         void DeleteEvents(long upTo)
         {
-            if (!deletesEvents())
+            if (!recovery.Result.MayDelete)
                 return;
             _deleting = upTo;
             actor.DeleteMessages(upTo);
@@ -48,11 +47,11 @@ internal sealed class CheckpointWriter
     /// Captures the state that results from all events stored so far, and writes it when the last of them is durable, under that event's
     /// sequence number.
     /// </summary>
-    public void Take(Func<IEvent> capture, Action<Action> whenDurable)
+    public void Take(Action<Action> whenDurable)
     {
         try
         {
-            var captured = (ParticipantCheckpoint)capture();
+            var captured = _recovery.CreateCheckpoint();
             var kept = _lease?.Pruning.AddTo(captured, _lease.Mark) ?? captured;
             whenDurable(() =>
             {

@@ -12,6 +12,7 @@ internal sealed class ReplayCheck(ParticipantRole role)
         + "The report ends with a recovery from a later snapshot.";
 
     private long _reached;
+    private bool _hasBegun;
 
     /// <summary>The events that were replayed, or that the snapshot replaces.</summary>
     public long Count { get; private set; }
@@ -22,7 +23,11 @@ internal sealed class ReplayCheck(ParticipantRole role)
     /// <summary>The first damage; null if there is none.</summary>
     public string? Problem { get; private set; }
 
-    public void Restored(long sequenceNr, bool isOwn) => (_reached, Count, HasOwnHistory) = (sequenceNr, sequenceNr, isOwn);
+    /// <summary>Whether the first events are missing, and no snapshot replaces them.</summary>
+    public bool LacksBeginning { get; private set; }
+
+    public void Restored(long sequenceNr, bool isOwn) =>
+        (_hasBegun, _reached, Count, HasOwnHistory) = (true, sequenceNr, sequenceNr, isOwn);
 
     /// <param name="sequenceNr">The event's number.</param>
     /// <param name="stored">The event.</param>
@@ -42,6 +47,8 @@ internal sealed class ReplayCheck(ParticipantRole role)
     /// <summary>All events up to this number should have been replayed. Those of a former actor may have harmless gaps.</summary>
     public void Reach(long sequenceNr)
     {
+        LacksBeginning |= !_hasBegun && sequenceNr > _reached;
+        _hasBegun = true;
         if (HasOwnHistory && sequenceNr > _reached)
             Problem ??= $"Its journal lacks the events {_reached + 1} to {sequenceNr}. {LossRemedy}";
     }

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Event;
 using Akka.Persistence;
 
@@ -13,11 +14,9 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
 {
     private (SnapshotAudit Events, StateFold<TState> Fold)? _audit;
     private bool _isUnverified;
+    private RecoveryResult _result = RecoveryResult.Sound;
 
-    /// <summary>Null unless an old snapshot and its events differ for an unknown reason.</summary>
-    public string? Mismatch { get; private set; }
-
-    /// <summary>Whether an old snapshot has been checked, so that a new one would save the next check.</summary>
+    /// <inheritdoc cref="IEntityState.IsAudited"/>
     public bool IsAudited { get; private set; }
 
     /// <returns>The message for Akka's recovery; null for none.</returns>
@@ -79,26 +78,26 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         }
         else
         {
-            Mismatch = $"Its snapshot and its events give different states: {member} differs. Unless a change of Apply explains "
-                + "that, stop the actor and delete its snapshots, so that it recovers from its events.";
+            _result = RecoveryResult.Doubtful($"Its snapshot and its events give different states: {member} differs. Unless a change of "
+                + "Apply explains that, stop the actor and delete its snapshots, so that it recovers from its events.");
         }
 
         return restored;
     }
 
-    /// <summary>What may be wrong with the recovered state; null if nothing is.</summary>
-    public string? FindProblem(TState recovered)
+    /// <summary>What may be wrong with the recovered state.</summary>
+    public RecoveryResult Judge(TState recovered)
     {
         try
         {
             if (_isUnverified)
                 Write(recovered);
-            return Mismatch;
+            return _result;
         }
         catch (Exception unfit)
         {
-            return "Its snapshot may have lost data, and the earlier events cannot be replayed. Compare its state with a backup. "
-                + unfit.Message;
+            return RecoveryResult.Doubtful("Its snapshot may have lost data, and the earlier events cannot be replayed. "
+                + $"Compare its state with a backup. {unfit.Message}");
         }
     }
 

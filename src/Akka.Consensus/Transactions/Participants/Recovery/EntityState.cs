@@ -1,0 +1,53 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Builds the state of a <see cref="TransactionalActor{TState}"/> from its snapshot and its events.</summary>
+internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore<TState> core, EntityCode<TState> code,
+    SnapshotVerifier<TState> verifier, OperationAdapters adapters) : IEntityState
+{
+    /// <summary>The first event for which the application has no code.</summary>
+    public Type? IgnoredEvent { get; set; }
+
+    public bool AppliesFormerEvents => actor.AppliesFormerEvents;
+
+    public bool KeepsEvents => actor.KeepsEvents;
+
+    public bool IsAudited => verifier.IsAudited;
+
+    public static string DescribeIgnored(Type type) => $"Its recovery ignores events that are not operations, such as {type}. "
+        + "Override ApplyFormerEvent to apply those of a former actor, and to return the state unchanged for those of Persist.";
+
+    public object? Intercept(object message) => verifier.Intercept(message, core.State);
+
+    public void Restore(ParticipantCheckpoint kept)
+    {
+        BeginWith(verifier.Read(kept, ignoresFormerEvents: IgnoredEvent is not null));
+        core.Recover(kept);
+    }
+
+    public void RestoreFormer(object snapshot) => BeginWith(code.Fold(actor.RestoreFormerSnapshot(snapshot)));
+
+    public void Replay(IEvent stored) => core.Recover(stored);
+
+    public void ReplayFormer(object stored) => core.Restore(code.ApplyFormer(core.State, stored));
+
+    public RecoveryResult Complete()
+    {
+        code.Replay = null;
+        core.Start();
+        var unread = IgnoredEvent is null ? adapters.Problem ?? code.UnknownMember : DescribeIgnored(IgnoredEvent);
+        return unread is null ? verifier.Judge(core.State) : RecoveryResult.PartlyRead(unread);
+    }
+
+    public ParticipantCheckpoint AddTo(ParticipantCheckpoint votes) =>
+        votes with { State = verifier.Write(core.Latest), IsVerified = true };
+
+    private void BeginWith(StateFold<TState> replay)
+    {
+        code.Replay = replay;
+        core.Restore(replay.State);
+    }
+}
