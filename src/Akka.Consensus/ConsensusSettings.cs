@@ -11,6 +11,7 @@ using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
+using static Akka.Consensus.SettingRanges;
 
 namespace Akka.Consensus;
 
@@ -20,7 +21,6 @@ public sealed class ConsensusConfigurationException(string message) : Exception(
 /// <summary>The settings below <c>akka.consensus</c>. Immutable.</summary>
 public sealed class ConsensusSettings
 {
-    private const string Section = "akka.consensus.";
     private const string RolePrefix = "consensus-node.";
 
     private const int StandardFrame = 128_000;
@@ -30,9 +30,6 @@ public sealed class ConsensusSettings
 
     // Room in a message for everything but the batch.
     private const int Headroom = 16 * 1024;
-
-    // The sum of two such sizes fits into 32 bits.
-    private const int MaxBytes = 1024 * 1024 * 1024;
 
     private ConsensusSettings(Config config, bool hasGroupKey)
     {
@@ -119,6 +116,7 @@ public sealed class ConsensusSettings
             MaxActive = AtLeastOne(config, "transactions.max-active"),
             MaxWaitingCalls = AtLeastOne(config, "transactions.max-waiting"),
             MaxAttempts = AtLeastOne(config, "transactions.max-concurrent"),
+            CommandTimeout = Positive(config, "transactions.command-timeout"),
             IdRetention = Positive(config, "transactions.id-retention"),
             OutcomeRetention = new[] { new CommitSettings().Patience, Positive(config, "transactions.id-retention") }.Max(),
             MaxReceiptBytes = Bytes(config, "transactions.max-id-memory"),
@@ -454,50 +452,4 @@ public sealed class ConsensusSettings
     }
 
     private static ClientSecret OperatorSecret(Config config) => LockClientSettings.OperatorSecretOf(config.GetString("operator-secret"));
-
-    private static TimeSpan Positive(Config config, string key)
-    {
-        var value = config.GetDuration(key, Section);
-        if (value <= TimeSpan.Zero)
-            throw new ConsensusConfigurationException($"{Section}{key} must be greater than zero.");
-        return value <= Durations.Day
-            ? value : throw new ConsensusConfigurationException($"{Section}{key} must not be longer than a day.");
-    }
-
-    private static TimeSpan? Retention(Config config, string key)
-    {
-        if (SettingValues.ParseSwitch(config.GetString(key, "off") ?? "") == false)
-            return null;
-        var value = config.GetDuration(key, Section);
-        return value >= Durations.Day && value <= 365 * Durations.Day
-            ? value : throw new ConsensusConfigurationException($"{Section}{key} must be off, or from 1d to 365d.");
-    }
-
-    private static int AtLeastOne(Config config, string key) => AtLeast(1, config, key);
-
-    private static int AtLeast(int least, Config config, string key)
-    {
-        var value = Read(key, () => config.GetInt(key));
-        return value >= least ? value : throw new ConsensusConfigurationException($"{Section}{key} must be at least {least}.");
-    }
-
-    private static int Bytes(Config config, string key)
-    {
-        var value = Read(key, () => config.GetByteSize(key, null)) ?? 0;
-        return value is > 0 and <= MaxBytes
-            ? (int)value
-            : throw new ConsensusConfigurationException($"akka.consensus.{key} must be a size such as 64k, and at most 1g.");
-    }
-
-    private static T Read<T>(string key, Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception unreadable) when (unreadable is FormatException or OverflowException or ConfigurationException)
-        {
-            throw new ConsensusConfigurationException($"{Section}{key} cannot be read: {unreadable.Message}");
-        }
-    }
 }

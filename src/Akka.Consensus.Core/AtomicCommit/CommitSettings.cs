@@ -49,6 +49,9 @@ internal sealed record CommitSettings
     /// <summary>The maximum number of attempts that wait at one participant.</summary>
     public int MaxWaitingCalls { get; init; } = 1024;
 
+    /// <summary>How long an entity's commands wait for its undecided transactions.</summary>
+    public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>The maximum number of attempts that one process has in progress. A quarter may have the same participant.</summary>
     public int MaxAttempts { get; init; } = 128;
 

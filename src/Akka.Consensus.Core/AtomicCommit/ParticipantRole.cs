@@ -229,6 +229,16 @@ internal class ParticipantRole : IRole
     public void AwaitOthers(TimeSpan now, TransactionId id, string reason, Effects effects) =>
         _scheduler.AwaitOthers(now, id, reason, effects);
 
+    /// <summary>No further transaction gets keys until <see cref="ResumeVotes"/>.</summary>
+    public void PauseVotes() => _scheduler.IsPaused = true;
+
+    public void ResumeVotes(TimeSpan now, Effects effects)
+    {
+        _scheduler.IsPaused = false;
+        _scheduler.Unblock();
+        _scheduler.Admit(now, effects);
+    }
+
     /// <inheritdoc cref="AttemptScheduler.FindWait"/>
     public QueueWait? FindWait(Branch branch) => _scheduler.FindWait(branch);
 

@@ -27,6 +27,15 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     /// <summary>The state that also has the changes being written. A checkpoint stores this one.</summary>
     public TState Latest { get; private set; } = initial;
 
+    /// <summary>Why the entity begins nothing new with its state; null if it does.</summary>
+    public string? Objection { get; set; }
+
+    /// <summary>The first transaction that has a yes vote and no decision; null if there is none.</summary>
+    public TransactionId? OldestUndecided => _undecided.Count == 0 ? null : _undecided.GetAt(0).Key;
+
+    /// <summary>Whether <see cref="State"/> may be behind <see cref="Latest"/>.</summary>
+    public bool IsWriting => _pending.Count > 0;
+
     /// <summary>Votes on an operation, or lets it wait. If the application throws, nothing is held and no vote was cast.</summary>
     public void Prepare(TimeSpan now, TransactionId id, object operation, Effects effects)
     {
@@ -87,6 +96,14 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         return true;
     }
 
+    /// <summary>Applies all events of a command, or none. Store them before the next vote, and report each as written.</summary>
+    public void AddEvents(IEnumerable<object> events, Func<TState, object, TState> apply)
+    {
+        var state = Latest;
+        foreach (var next in events.Select(each => state = apply(state, each)).ToList())
+            Append(id: null, next);
+    }
+
     /// <summary>A decision is being written. Call it before the next vote, because the role already treats the keys as free.</summary>
     public void Expect(FinishBranch finish)
     {
@@ -96,7 +113,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         Append(id, isCommit && write is not null ? code.Commit(Latest, write(), id) : Latest);
     }
 
-    /// <summary>The decision of a transaction is durable, or without an id a change.</summary>
+    /// <summary>The decision of a transaction is durable, or without an id a change or a command's event.</summary>
     public void Written(TransactionId? id)
     {
         Invariant.Require(_pending.TryPeek(out var oldest) && oldest.Id == id, "Each pending write has one state, in the journal's order.");

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
 
@@ -18,6 +19,10 @@ internal interface IEntityActor<TState>
     bool AppliesFormerEvents { get; }
 
     bool KeepsEvents { get; }
+
+    bool SupportsFormerClass { get; }
+
+    IReadOnlyCollection<string> EventTags { get; }
 
     bool MayChangeStateInPlace { get; }
 
@@ -95,6 +100,10 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public TState ApplyFormer(TState state, object stored) =>
         actor.IsInSnapshot ? state : (Replay ??= Fold(state)).Add(actor.ApplyFormerEvent, stored);
+
+    /// <summary>Applies an event of the application as a replay will find it.</summary>
+    public TState ApplyEvent(TState state, object row) =>
+        Fold(state).Add(actor.ApplyFormerEvent, row is Tagged tagged ? tagged.Payload : row);
 
     public StateFold<TState> Fold(TState state)
     {

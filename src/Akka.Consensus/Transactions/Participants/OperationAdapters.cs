@@ -17,8 +17,7 @@ internal sealed class OperationAdapters(Eventsourced actor, PersistenceExtension
 
     public void Check(object operation)
     {
-        _adapters ??= persistence.AdaptersFor(actor.JournalPluginId);
-        var adapter = _adapters.Get(operation.GetType());
+        var adapter = AdapterOf(operation);
         if (adapter is IdentityEventAdapter || Problem is not null)
             return;
         var ignored = $"The event adapter for {operation.GetType()} is not applied to operations of transactions. Convert them in the "
@@ -27,6 +26,11 @@ internal sealed class OperationAdapters(Eventsourced actor, PersistenceExtension
         if (actor.IsRecovering && Converts(adapter, operation))
             Problem = ignored;
     }
+
+    /// <summary>Whether the journal stores an event of the application with tags.</summary>
+    public bool HasTags(object row) => ApplicationCode.TryGet(() => AdapterOf(row).ToJournal(row)) is Tagged;
+
+    private IEventAdapter AdapterOf(object value) => (_adapters ??= persistence.AdaptersFor(actor.JournalPluginId)).Get(value.GetType());
 
     private static bool Converts(IEventAdapter adapter, object operation)
     {

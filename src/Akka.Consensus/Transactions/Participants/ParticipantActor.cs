@@ -53,7 +53,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         };
         Checks = new ParticipantChecks(Context, this, Role, _log);
         _owners = new VoteOwners(Role);
-        _effects = new ParticipantEffects(_timers, _owners, Append, Send, Expect, Tell);
         _traces = new BranchTraces(Role, WhenDurable);
         OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings);
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<MovableJournalSetup>().Value?.PluginId is { } shared)
@@ -63,6 +62,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
             _lease = new JournalLease(Context, this, retention);
         _snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Checks, _log);
+        OwnJournal = new ParticipantJournal(this, OwnRecovery, _snapshots.Plan, _lease, Checks);
+        _effects = new ParticipantEffects(_timers, _owners, OwnJournal, stored => Store(_owners.Sign(stored)), Send, Expect, Tell);
         if (interval is null)
             SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
@@ -100,6 +101,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private protected Effects Output => _effects.Buffer;
 
     private protected ParticipantRecovery OwnRecovery { get; }
+
+    private protected ParticipantJournal OwnJournal { get; }
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
@@ -281,13 +284,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private protected virtual void OnVoteLost(TransactionId id) => Checks.ReportLostVote(id);
 
-    private protected virtual object ForJournal(IEvent stored) => stored;
-
     /// <summary>Runs an action when everything stored before is durable.</summary>
-    private protected void WhenDurable(Action then) => _effects.WhenDurable(then);
+    private protected void WhenDurable(Action then) => OwnJournal.WhenDurable(then);
 
     /// <summary>Writes an event to the journal.</summary>
-    private protected void Store(IEvent stored, Action? done = null) => _effects.Store(stored, done);
+    private protected virtual void Store(IEvent stored, Action? done = null) => OwnJournal.Store(stored, done);
 
     private protected void Reject(TransactionId id, AbortCause cause, string? reason, Operation? value = null)
     {
@@ -414,7 +415,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             _snapshots.Plan.Hasten();
         if (_isOneJournal)
         {
-            _snapshots.IsConverting = LastSequenceNr > 0 && !OwnRecovery.HasOwnHistory;
             Begin();
             return;
         }
@@ -442,18 +442,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         Role.Answer(Clock.Now, id, vote, reason, Output, holdsReads: false, result);
         Execute();
-    }
-
-    private void Append(IEvent stored, Action written)
-    {
-        _snapshots.IsConverting = false;
-        _snapshots.Plan.Stored();
-        var then = _lease?.Guard(written) ?? written;
-        PersistAsync(ForJournal(stored), _ =>
-        {
-            Checks.Succeeded(isWrite: true);
-            then();
-        });
     }
 
     private void Tell(IOutcome outcome)

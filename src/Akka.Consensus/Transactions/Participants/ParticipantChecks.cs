@@ -51,6 +51,12 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         }
     }
 
+    public void LogRefusedCommand(string text)
+    {
+        if (_logLimit.TryPass("refused command", Id))
+            log.Warning("{0}", text);
+    }
+
     /// <summary>Runs code of the application that only reacts to the state. A restart for its failure would delay transactions.</summary>
     public void RunHook(string name, Action hook)
     {

@@ -1,4 +1,3 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
@@ -7,34 +6,22 @@ namespace Akka.Consensus.Transactions;
 
 /// <summary>Carries out the effects of a participant's role, in the order that its journal requires.</summary>
 /// <param name="timers">Takes the reminders.</param>
-/// <param name="owners">Signs the votes, and withholds those of other participants.</param>
-/// <param name="persist">Writes an event, and runs an action when it is durable.</param>
+/// <param name="owners">Withholds the votes of other participants.</param>
+/// <param name="journal">Delays what must follow a write.</param>
+/// <param name="store">Writes an event.</param>
 /// <param name="send">Sends a message.</param>
 /// <param name="expect">Announces a decision that is being written.</param>
 /// <param name="tell">Passes an outcome to the application.</param>
-internal sealed class ParticipantEffects(ParticipantTimers timers, VoteOwners owners, Action<IEvent, Action> persist,
+internal sealed class ParticipantEffects(ParticipantTimers timers, VoteOwners owners, ParticipantJournal journal, Action<IEvent> store,
     Action<RoleAddress, IMessage> send, Action<FinishBranch> expect, Action<IOutcome> tell)
 {
     private readonly Queue<IOutcome> _untold = new();
-    private readonly WriteOrder<Action> _writes = new(static action => action());
     private bool _isExecuting;
 
     public Effects Buffer { get; } = new();
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     public IEnumerable<FinishBranch> Unfinished => _untold.OfType<FinishBranch>();
-
-    public void WhenDurable(Action then) => _writes.Run(then);
-
-    public void Store(IEvent stored, Action? done = null)
-    {
-        _writes.Begin();
-        persist(owners.Sign(stored), () =>
-        {
-            done?.Invoke();
-            _writes.Written();
-        });
-    }
 
     /// <summary>Empties the buffer; by index, because an immediate answer of the application adds further effects.</summary>
     /// <returns>False within such an answer, whose effects the outer call carries out.</returns>
@@ -61,13 +48,13 @@ internal sealed class ParticipantEffects(ParticipantTimers timers, VoteOwners ow
         switch (effect.Kind)
         {
             case EffectKind.Persist:
-                Store(effect.Event!);
+                store(effect.Event!);
                 break;
             case EffectKind.Send when owners.MaySend(effect.Message!):
                 send(effect.To, effect.Message!);
                 break;
             case EffectKind.SendWhenDurable when owners.MaySend(effect.Message!):
-                _writes.Run(() => send(effect.To, effect.Message!));
+                journal.WhenDurable(() => send(effect.To, effect.Message!));
                 break;
             case EffectKind.Remind when effect.Message is Reminder reminder:
                 timers.Remind(reminder);
@@ -79,7 +66,7 @@ internal sealed class ParticipantEffects(ParticipantTimers timers, VoteOwners ow
                 _untold.Enqueue(effect.Outcome!);
                 if (effect.Outcome is FinishBranch finish)
                     expect(finish);
-                _writes.Run(() => tell(_untold.Dequeue()));
+                journal.WhenDurable(() => tell(_untold.Dequeue()));
                 break;
         }
     }

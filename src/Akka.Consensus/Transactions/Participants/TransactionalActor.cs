@@ -24,6 +24,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 {
     private readonly EntityCore<TState> _core;
     private readonly EntityState<TState> _stored;
+    private readonly OwnEventChecks<TState> _ownEvents;
+    private readonly CommandQueue<TState> _commands;
     private readonly bool _appliesFormerEvents;
 
     // Without an override, no operation is deserialized for the hook.
@@ -32,7 +34,6 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     // The argument of the running call of the application, whose code may use the property State instead.
     private (bool IsSet, TState State) _argument;
     private ParticipantRefusal? _refusal;
-    private bool _hasPersisted;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="initial">The state before the first operation.</param>
@@ -44,6 +45,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _core = new EntityCore<TState>(Role, code, initial);
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters);
+        _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Checks);
+        _commands = new CommandQueue<TState>(Context, this, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
+            new CommandEvents<TState>(_core, code, OwnJournal, _ownEvents), OwnJournal, Checks);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
@@ -74,12 +78,22 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// </summary>
     protected virtual bool KeepsEvents => EventTags.Count > 0;
 
+    /// <summary>
+    /// Whether the class from which this actor was converted may still run. If so, which is the default, the actor takes no snapshot of its
+    /// own before its first transaction or <see cref="TryChange"/>. Return false when you will not roll back, or if there is no such class.
+    /// </summary>
+    protected virtual bool SupportsFormerClass => true;
+
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
     bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
 
     bool IEntityActor<TState>.KeepsEvents => KeepsEvents;
+
+    bool IEntityActor<TState>.SupportsFormerClass => SupportsFormerClass;
+
+    IReadOnlyCollection<string> IEntityActor<TState>.EventTags => EventTags;
 
     bool IEntityActor<TState>.IsInSnapshot => OwnRecovery.IsInSnapshot;
 
@@ -139,9 +153,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     }
 
     /// <summary>
-    /// Returns the state after an event that another persistent actor has stored under this persistence id. Override it when you convert
-    /// such an actor, or call <c>Persist</c>: return the state unchanged for those events. Otherwise the entity ignores the event, and
-    /// reports a problem. It must have no side effects.
+    /// Returns the state after an event of the application: one of <see cref="RunCommand"/>, or one that another persistent actor has
+    /// stored under this persistence id. For an event of this actor's own <c>Persist</c>, return the state unchanged. Without an override,
+    /// the entity ignores such events, and reports a problem. It must have no side effects.
     /// </summary>
     protected virtual TState ApplyFormerEvent(TState state, object formerEvent)
     {
@@ -188,6 +202,40 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         return true;
     }
 
+    /// <summary>
+    /// Runs a command handler that decides from <see cref="State"/>, and stores the application's own events. It runs when no transaction
+    /// of this actor is undecided, usually immediately. Until then, and until its events are stored, the actor's later messages wait.
+    /// </summary>
+    /// <remarks>
+    /// The command is refused after <c>akka.consensus.transactions.command-timeout</c>, if the actor stops first, or if its recovery has
+    /// missed events. The handler has then not run.
+    /// </remarks>
+    /// <param name="handler">The whole decision. In it and in its callbacks, <c>Sender</c> is that of the present message.</param>
+    /// <param name="refusal">
+    /// Returns the sender's reply for the reason of a refusal. The default is a <see cref="Status.Failure"/> with an
+    /// <see cref="InvalidOperationException"/>.
+    /// </param>
+    /// <exception cref="ArgumentException">The handler is async.</exception>
+    protected void RunCommand(Action<ICommandTurn> handler, Func<string, object>? refusal = null)
+    {
+        CommandEvents<TState>.RequireSynchronous(handler);
+        _commands.Submit(handler, refusal);
+    }
+
+    /// <inheritdoc/>
+    public override void AroundPreRestart(Exception cause, object message)
+    {
+        _commands.Abandon();
+        base.AroundPreRestart(cause, message);
+    }
+
+    /// <inheritdoc/>
+    public override void AroundPostStop()
+    {
+        _commands.Abandon();
+        base.AroundPostStop();
+    }
+
     /// <inheritdoc/>
     protected sealed override void Prepare(TransactionId id, object operation) => _core.Prepare(Clock.Now, id, operation, Output);
 
@@ -197,9 +245,13 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
-        if (!IsRecovering && message is WriteMessageSuccess { Persistent.Payload: var payload })
-            CheckPersisted(payload is Tagged tagged ? tagged.Payload : payload);
-        return base.AroundReceive(receive, message);
+        var before = LastSequenceNr;
+        OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
+        var isHandled = _commands.Takes(message) && !IsRecovering ? PassToCommands(message) : base.AroundReceive(receive, message);
+        if (message is WriteMessageSuccess written && LastSequenceNr > before)
+            _ownEvents.CheckWritten(written.Persistent.Payload, State);
+        _commands.AnnounceTurn();
+        return isHandled;
     }
 
     private protected sealed override void Expect(FinishBranch finish) => _core.Expect(finish);
@@ -215,8 +267,11 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         }
     }
 
-    private protected sealed override object ForJournal(IEvent stored) =>
-        stored is Prepared or BranchDecided or Changed && EventTags is { Count: > 0 } tags ? new Tagged(stored, tags) : stored;
+    private protected sealed override void Store(IEvent stored, Action? done = null)
+    {
+        var tags = stored is Prepared or BranchDecided or Changed ? EventTags : [];
+        OwnJournal.Store(tags is { Count: > 0 } ? new Tagged(stored, tags) : stored, done);
+    }
 
     IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);
 
@@ -252,16 +307,13 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         }
     }
 
-    /// <summary>Recovery cannot tell the application's event from a former actor's. That must not show only at the next start.</summary>
-    private void CheckPersisted(object? stored)
+    /// <summary>
+    /// Akka must see each message, to stash it during a write. It gets a substitute here, or it would treat a waiting timer as delivered,
+    /// and the command before it could no longer cancel that timer.
+    /// </summary>
+    private bool PassToCommands(object message) => base.AroundReceive(_ =>
     {
-        if (stored is null or IEvent || _hasPersisted)
-            return;
-        _hasPersisted = true;
-        Problems.Report($"{GetType().Name} calls Persist, which does not change its state. Recovery passes such events to "
-            + $"{nameof(ApplyFormerEvent)}, which must return the state unchanged. To change it, call {nameof(TryChange)}.",
-            degrades: false);
-        if (!_appliesFormerEvents)
-            Checks.ReportState(EntityState<TState>.DescribeIgnored(stored.GetType()));
-    }
+        _commands.Handle(message, Output);
+        return true;
+    }, NotUsed.Instance);
 }

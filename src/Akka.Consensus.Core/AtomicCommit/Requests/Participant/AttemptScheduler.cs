@@ -16,6 +16,9 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
     private TimeSpan _woundAt = TimeSpan.MinValue;
     private bool _mayAdmit;
 
+    /// <summary>Whether the application's commands go first. They wait for all undecided transactions, so each attempt does too.</summary>
+    public bool IsPaused { get; set; }
+
     private WaitQueue Queue => role.Queue;
 
     /// <summary>
@@ -32,7 +35,8 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         if (branch.Request is null)
         {
             var conflict = role.Keys.DescribeConflict(keys, mayShare: !isWrite)
-                ?? (Queue.FindAhead(claim) is { } ahead ? $"transaction {ahead.Branch.Transaction.Id} waits for the same keys" : null);
+                ?? (Queue.FindAhead(claim) is { } ahead ? $"transaction {ahead.Branch.Transaction.Id} waits for the same keys" : null)
+                ?? (IsPaused ? "commands of the participant wait for its other transactions" : null);
             if (conflict is not null)
                 role.Reject(now, id, AbortCause.Conflict, conflict, effects);
             return conflict is null;
@@ -98,13 +102,13 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         IEnumerable<TransactionId> HoldersOf(string key) => role.Keys.HoldersOf(key, mayShare: !claim.IsWrite);
     }
 
-    private bool MustWait(KeyClaim claim) => HoldersFor(claim).Any() || Queue.FindAhead(claim) is not null;
+    private bool MustWait(KeyClaim claim) => IsPaused || HoldersFor(claim).Any() || Queue.FindAhead(claim) is not null;
 
     private IEnumerable<Branch> HoldersFor(KeyClaim claim)
     {
         if (claim.Branch.Request is { } request && role.Attempts.Of(request.Key) is { } attempt && attempt != claim.Branch)
             yield return attempt;
-        if (claim.IsAlone)
+        if (claim.IsAlone || IsPaused)
         {
             foreach (var other in role.Branches.Where(b => b != claim.Branch && (b.IsInDoubt || b.IsPreparing)))
                 yield return other;

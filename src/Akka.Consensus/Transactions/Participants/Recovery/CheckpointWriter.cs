@@ -40,9 +40,6 @@ internal sealed class CheckpointWriter
 
     public SnapshotSchedule Plan { get; }
 
-    /// <summary>Whether all history is a former actor's. Its class may still run on other nodes, and cannot read a checkpoint.</summary>
-    public bool IsConverting { get; set; }
-
     /// <summary>
     /// Captures the state that results from all events stored so far, and writes it when the last of them is durable, under that event's
     /// sequence number.
@@ -115,7 +112,7 @@ internal sealed class CheckpointWriter
     private void OnApplicationDeleted(long upTo)
     {
         _checks.CheckDeletion();
-        if (upTo <= Plan.Durable || IsConverting)
+        if (upTo <= Plan.Durable || _recovery.IsConverting)
             return;
         _deleted = Math.Max(_deleted, upTo);
         if (_hasStore)
@@ -126,7 +123,7 @@ internal sealed class CheckpointWriter
 
     private void Repair(bool isNewestLost)
     {
-        if (!IsConverting)
+        if (!_recovery.IsConverting)
             Plan.Demand(isNewestLost);
     }
 

@@ -15,6 +15,8 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
 
     public bool KeepsEvents => actor.KeepsEvents;
 
+    public bool SupportsFormerClass => actor.SupportsFormerClass;
+
     public bool IsAudited => verifier.IsAudited;
 
     public static string DescribeIgnored(Type type) => $"Its recovery ignores events that are not operations, such as {type}. "

@@ -23,6 +23,8 @@ internal interface IEntityState : IParticipantState
 
     bool KeepsEvents { get; }
 
+    bool SupportsFormerClass { get; }
+
     /// <summary>Whether an old snapshot has been checked, so that a new one would save the next check.</summary>
     bool IsAudited { get; }
 

@@ -16,6 +16,7 @@ internal sealed class ParticipantRecovery
     private readonly ReplayCheck _replay;
     private readonly SnapshotSearch _search;
     private RecoveryResult _result = RecoveryResult.KeepsEvents;
+    private bool _hasFormerHistory;
 
     public ParticipantRecovery(IActorContext context, Eventsourced actor, ParticipantRole role, VoteOwners owners,
         ConsensusSettings settings)
@@ -31,8 +32,14 @@ internal sealed class ParticipantRecovery
     /// <summary>The application is asked each time whether it keeps its events, because that may depend on its state.</summary>
     public RecoveryResult Result => Entity?.KeepsEvents == true ? _result.And(RecoveryResult.KeepsEvents) : _result;
 
-    /// <inheritdoc cref="ReplayCheck.HasOwnHistory"/>
-    public bool HasOwnHistory => _replay.HasOwnHistory;
+    /// <summary>Whether the stores have anything that only a participant can read.</summary>
+    public bool HasTransactions { get => field || _replay.HasOwnHistory; private set; }
+
+    /// <summary>Whether this instance has stored the events of a command.</summary>
+    public bool HasCommands { get; private set; }
+
+    /// <summary>Whether all history is the application's. Its former class may run again, and cannot read a checkpoint.</summary>
+    public bool IsConverting => (_hasFormerHistory || HasCommands) && !HasTransactions && Entity?.SupportsFormerClass == true;
 
     /// <summary>Whether fewer events were replayed than the journal has numbers. The cause may be harmless.</summary>
     public bool HasSkippedNumbers => _replay.Count < _actor.LastSequenceNr;
@@ -41,7 +48,7 @@ internal sealed class ParticipantRecovery
     public bool IsInSnapshot => _actor.IsRecovering && _actor.LastSequenceNr <= _search.AppliedUpTo;
 
     /// <summary>Whether a new snapshot would save the next recovery a search or an audit.</summary>
-    public bool WantsSnapshot => Entity?.IsAudited == true || (_search.HasRun && HasOwnHistory && _replay.Problem is null);
+    public bool WantsSnapshot => Entity?.IsAudited == true || (_search.HasRun && !IsConverting && _replay.Problem is null);
 
     private IEntityState? Entity => State as IEntityState;
 
@@ -83,10 +90,16 @@ internal sealed class ParticipantRecovery
     public RecoveryResult Complete()
     {
         _replay.Reach(_actor.LastSequenceNr);
+        _hasFormerHistory = _actor.LastSequenceNr > 0;
         var ofState = Entity?.Complete() ?? RecoveryResult.Sound;
         var ofJournal = _replay.Problem is { } damage ? RecoveryResult.Doubtful(damage) : RecoveryResult.Sound;
         return _result = JudgeBeginning().And(ofState).And(ofJournal).And(JudgeSetup());
     }
+
+    public void Stored(bool isOfCommand) => (HasCommands, HasTransactions) = (HasCommands || isOfCommand, HasTransactions || !isOfCommand);
+
+    /// <summary>Adds a finding that the participant has made while running.</summary>
+    public void Restrict(RecoveryResult finding) => _result = _result.And(finding);
 
     /// <summary>The snapshot from which a later recovery continues.</summary>
     /// <exception cref="InvalidOperationException">The participant may take none, or its state does not survive serialization.</exception>
@@ -110,7 +123,7 @@ internal sealed class ParticipantRecovery
             + "constructor to the store that has the snapshot, or use a new persistence id to begin with the initial state.";
         if (Entity is null || !_replay.LacksBeginning)
             return RecoveryResult.Sound;
-        return HasOwnHistory ? RecoveryResult.PartlyRead(Problem) : RecoveryResult.Unusable(Problem);
+        return HasTransactions ? RecoveryResult.PartlyRead(Problem) : RecoveryResult.Unusable(Problem);
     }
 
     /// <summary>The events of a movable participant keep its former instances from writing. Without a lease, nothing else does.</summary>

@@ -1,0 +1,56 @@
+using System.Runtime.CompilerServices;
+using Akka.Consensus.Core.AtomicCommit.Entities;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Applies and stores the events of the command that has the turn.</summary>
+internal sealed class CommandEvents<TState>(EntityCore<TState> core, EntityCode<TState> code, ParticipantJournal journal,
+    OwnEventChecks<TState> checks) : ICommandTurn
+{
+    /// <summary>Whether a handler or one of its callbacks is running. No transaction can have voted since its turn began.</summary>
+    public bool IsOpen { get; private set; }
+
+    /// <summary>An async lambda converts to an action. It would continue outside the actor, where an exception ends the process.</summary>
+    public static void RequireSynchronous(Delegate action, [CallerArgumentExpression(nameof(action))] string? name = null)
+    {
+        ArgumentNullException.ThrowIfNull(action, name);
+        if (action.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
+            throw new ArgumentException("A command cannot await. Await before RunCommand, or use PipeTo for later work.", name);
+    }
+
+    public void Run(Action<ICommandTurn> handler) => RunOpen(handler, this);
+
+    public void Persist<TEvent>(TEvent newEvent, Action<TEvent> stored)
+        where TEvent : notnull => PersistAll([newEvent], stored);
+
+    public void PersistAll<TEvent>(IEnumerable<TEvent> events, Action<TEvent> stored)
+        where TEvent : notnull
+    {
+        ArgumentNullException.ThrowIfNull(events);
+        RequireSynchronous(stored);
+        if (!IsOpen)
+            throw new InvalidOperationException("The turn of this command has ended. Call RunCommand again to store further events.");
+        List<object> rows = [.. events.Cast<object>()];
+        rows.ForEach(checks.CheckCommandEvent);
+        core.AddEvents(rows, code.ApplyEvent);
+        journal.StoreCommandEvents(rows, row =>
+        {
+            core.Written(id: null);
+            checks.CommandEventWritten();
+            RunOpen(stored, (TEvent)row);
+        });
+    }
+
+    private void RunOpen<T>(Action<T> action, T argument)
+    {
+        IsOpen = true;
+        try
+        {
+            action(argument);
+        }
+        finally
+        {
+            IsOpen = false;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Persistence.Journal;
+using static Akka.Consensus.Transactions.ApplicationCode;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Finds the mistakes with the application's own events that would otherwise show only in a recovery or a projection.</summary>
+internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityCode<TState> code, OperationAdapters adapters,
+    ParticipantRecovery recovery, ParticipantChecks checks)
+{
+    private HashSet<Type>? _persistedTypes;
+    private long _lastOfCommand;
+    private bool _hasCheckedTags;
+    private bool _hasWarned;
+
+    private string Class => actor.GetType().Name;
+
+    public void CheckCommandEvent(object newEvent)
+    {
+        ArgumentNullException.ThrowIfNull(newEvent);
+        if (!actor.AppliesFormerEvents)
+            throw new InvalidOperationException($"{Class} must override ApplyFormerEvent, which applies the events of its commands.");
+        if (_hasCheckedTags || !recovery.HasTransactions)
+            return;
+        _hasCheckedTags = true;
+        if (actor.EventTags.Count == 0 && adapters.HasTags(newEvent))
+        {
+            checks.Problems.Report($"{Class} tags the events of its commands, but not those of its transactions, so a query by tag misses "
+                + "them. Override EventTags, and read them with CommittedOperations.", degrades: false);
+        }
+    }
+
+    public void CommandEventWritten() => _lastOfCommand = actor.LastSequenceNr;
+
+    /// <summary>Call it after each write. Akka's Persist does not change the state, but recovery cannot recognize its events.</summary>
+    public void CheckWritten(object row, TState state)
+    {
+        var stored = row is Tagged tagged ? tagged.Payload : row;
+        if (stored is Core.IEvent || actor.LastSequenceNr == _lastOfCommand)
+            return;
+        if (!_hasWarned)
+            Warn(stored.GetType());
+
+        // Beside commands, a Persist is probably one that the conversion has overlooked. A snapshot would lose its effect.
+        if (_lastOfCommand > 0 && (_persistedTypes ??= []).Add(stored.GetType()) && Changes(state, stored))
+        {
+            var problem = $"It has stored a {stored.GetType().Name} with Akka's Persist, so its state lacks that event until it restarts. "
+                + "Store the event in RunCommand, with turn.Persist.";
+            recovery.Restrict(RecoveryResult.PartlyRead(problem));
+            checks.ReportState(problem);
+        }
+    }
+
+    private void Warn(Type type)
+    {
+        _hasWarned = true;
+        checks.Problems.Report($"{Class} calls Persist, which does not change its state. Recovery passes such events to "
+            + "ApplyFormerEvent, which must return the state unchanged. To change it, call RunCommand or TryChange.", degrades: false);
+        if (!actor.AppliesFormerEvents)
+            checks.ReportState(EntityState<TState>.DescribeIgnored(type));
+    }
+
+    private bool Changes(TState state, object stored) =>
+        TryGet(() => ObjectComparison.FindDifference(state, code.ApplyEvent(state, stored), ObjectComparison.Scope.State)) is not null;
+}

@@ -1,0 +1,56 @@
+using Akka.Consensus.Actors;
+using Akka.Persistence;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Writes a participant's rows, and runs what must follow them, in their order.</summary>
+internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery recovery, SnapshotSchedule snapshots, JournalLease? lease,
+    ParticipantChecks checks)
+{
+    private readonly WriteOrder<Action> _writes = new(static action => action());
+
+    /// <summary>
+    /// Whether the actor is recovering, or handles the result of a write. Akka does not begin to stash messages there: after a Persist in
+    /// the callback of a PersistAsync, the actor would wait forever.
+    /// </summary>
+    public bool IsInCallback { get; set; } = true;
+
+    /// <summary>Runs an action when everything stored before is durable.</summary>
+    public void WhenDurable(Action then) => _writes.Run(then);
+
+    /// <summary>Writes an event of the role, or a change.</summary>
+    public void Store(object row, Action? done)
+    {
+        recovery.Stored(isOfCommand: false);
+        var written = Begin(done);
+        actor.PersistAsync(row, _ => written());
+    }
+
+    /// <summary>Writes all events or none. The actor handles no message until the last callback has run.</summary>
+    public void StoreCommandEvents(List<object> rows, Action<object> done)
+    {
+        recovery.Stored(isOfCommand: true);
+        var (written, next) = (rows.ConvertAll(row => Begin(() => done(row))), 0);
+        actor.PersistAll(rows, _ => written[next++]());
+    }
+
+    private Action Begin(Action? done)
+    {
+        snapshots.Stored();
+        _writes.Begin();
+        return lease?.Guard(End) ?? End;
+
+        void End()
+        {
+            checks.Succeeded(isWrite: true);
+            try
+            {
+                done?.Invoke();
+            }
+            finally
+            {
+                _writes.Written(); // a supervisor may resume the actor
+            }
+        }
+    }
+}
