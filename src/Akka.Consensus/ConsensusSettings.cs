@@ -127,6 +127,7 @@ public sealed class ConsensusSettings
         TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");
         PruneEventsAfter = Retention(config, "transactions.prune-events-after");
+        AcceptsMissingEvents = Texts(config, "transactions.accept-missing-events").ToFrozenSet();
         CopiesMutableState = config.GetSwitch("transactions.copy-mutable-state", Section);
         Check();
     }
@@ -246,6 +247,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The age at which entities and singletons may delete their events; null if they keep them.</summary>
     internal TimeSpan? PruneEventsAfter { get; }
+
+    /// <summary>The persistence ids of the entities that continue although events are missing.</summary>
+    internal FrozenSet<string> AcceptsMissingEvents { get; }
 
     /// <summary>Whether transactional actors protect a mutable state against changes in place, unless they override that.</summary>
     internal bool CopiesMutableState { get; }

@@ -115,12 +115,15 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
     /// An empty copy may have voted yes before it lost its disk, so it must not tell others that it never voted. It may still vote no to a
     /// coordinator, which counts one vote of each participant. The acceptors of Paxos Commit could each count another one.
     /// </summary>
-    private protected override bool Ignores(IMessage message) => _hasJournal != true || (!IsWhole && message switch
+    private protected override bool Ignores(IMessage message) => base.Ignores(message) || _hasJournal != true
+        || (!IsWhole && MayContradictLostVote(message));
+
+    private bool MayContradictLostVote(IMessage message) => message switch
     {
         Prepare { Transaction.Protocol: not CommitProtocol.PaxosCommit } => false,
         ITransactionMessage about => !about.Transaction.Equals(Role.Find(about.Transaction.Id)?.Transaction),
         _ => false,
-    });
+    };
 
     private static MapMessage Refuse(Refusal.Types.Reason reason) => new() { Refusal = new Refusal { Reason = reason } };
 

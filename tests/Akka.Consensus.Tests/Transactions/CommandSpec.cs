@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Akka.Persistence.Journal;
@@ -178,7 +177,6 @@ public sealed class CommandSpec : EntitySpec
 
         Assert.Matches("with turn.Persist", Problem);
         await AssertHealthyAsync(Converted, 1121);
-        Assert.Empty(ParticipantProblems.Of(System).Degrading);
     }
 
     private Task<long> NextAsync() => Actor.Ask<long>("next", Patience);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions;
 using Xunit;
 
@@ -68,6 +69,22 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
         Assert.Equal(["recovered 0", "order: 1, 1", ": 2, 3"], _calls);
     }
 
+    [Theory(DisplayName = "A message that stops the entity should not overtake the hook")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_graceful_stop_should_wait_for_the_hook(bool isTransaction)
+    {
+        var till = Start($"stopping-{isTransaction}");
+
+        if (isTransaction)
+            _ = RunAsync("last", till, Till.Last);
+        else
+            till.Tell(new Move("ada", Till.Last));
+
+        await till.WatchAsync().WaitAsync(Patience);
+        Assert.EndsWith($": {Till.Last}, {Till.Last}", _calls.Last(), StringComparison.Ordinal);
+    }
+
     private static Task UntilFreeAsync(IActorRef till) => UntilAsync(async () => !await till.Ask<bool>("is held", Patience));
 
     private Task<TransactionOutcome> RunAsync(string id, IActorRef till, long amount) =>
@@ -78,7 +95,19 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
 
     private sealed class Till(string name, ConcurrentQueue<string> calls, bool throws) : TransactionalActor<long>(0)
     {
+        /// <summary>The entity gets a request to stop just before it writes this amount.</summary>
+        public const long Last = 999;
+
         public override string PersistenceId => name;
+
+        protected override bool AroundReceive(Receive receive, object message)
+        {
+            var isCommit = message is Packet { Message: Decide { Decision: Decision.Commit } decide }
+                && decide.Transaction.Id.Value.StartsWith("last", StringComparison.Ordinal);
+            if (isCommit || message is Move { Amount: Last })
+                Self.Tell("stop");
+            return base.AroundReceive(receive, message);
+        }
 
         protected override IEnumerable<string> KeysOf(object operation) => ["sum"];
 
@@ -100,6 +129,8 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
             var sender = Sender;
             if (message is Move)
                 TryChange(message, () => sender.Tell(State), out _);
+            else if (message is "stop")
+                Context.Stop(Self);
             else
                 sender.Tell(HolderOf("sum") is not null);
         }

@@ -28,7 +28,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     public TState Latest { get; private set; } = initial;
 
     /// <summary>Why the entity begins nothing new with its state; null if it does.</summary>
-    public string? Objection { get; set; }
+    public string? Objection { get; private set; }
 
     /// <summary>The first transaction that has a yes vote and no decision; null if there is none.</summary>
     public TransactionId? OldestUndecided => _undecided.Count == 0 ? null : _undecided.GetAt(0).Key;
@@ -39,6 +39,12 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     /// <summary>Votes on an operation, or lets it wait. If the application throws, nothing is held and no vote was cast.</summary>
     public void Prepare(TimeSpan now, TransactionId id, object operation, Effects effects)
     {
+        if (Objection is not null)
+        {
+            role.Reject(now, id, AbortCause.Failed, Objection, effects);
+            return;
+        }
+
         // Only the check tells whether the operation writes, and the check must not read what an undecided write may change.
         var keys = code.KeysOf(operation);
         if (!TryAcquire(now, id, keys, isWrite: false, effects))
@@ -83,8 +89,11 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
             return false;
         var trial = BeginTrial();
         var vote = trial.Check(operation, out reason);
-        if (vote is Vote.No or Vote.ReadOnly)
-            return vote == Vote.ReadOnly;
+        if (vote == Vote.ReadOnly)
+            return true;
+        reason = Objection ?? reason;
+        if (vote == Vote.No || Objection is not null)
+            return false;
         var written = code.Write(operation);
         var stored = code.ReaderOf(written);
         var next = trial.Apply(stored);
@@ -162,6 +171,13 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
             role.Keys.Release(id);
         }
     }
+
+    /// <summary>Events are missing, and votes may be among them. The entity only finishes the transactions that it knows.</summary>
+    public void RefuseWork(string reason) => (Objection, role.MayHaveLostVotes) = (reason, true);
+
+    /// <summary>An acknowledgement would let the voters forget a commit whose vote a repair can bring back.</summary>
+    public bool MustIgnore(IMessage message) =>
+        Objection is not null && message is Decide { Decision: Decision.Commit } commit && role.IsNew(commit.Transaction);
 
     protected virtual bool TryAcquire(TimeSpan now, TransactionId id, IReadOnlyList<string> keys, bool isWrite, Effects effects) =>
         role.TryAcquire(now, id, keys, isWrite, effects);

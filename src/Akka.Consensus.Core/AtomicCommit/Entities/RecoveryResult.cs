@@ -13,6 +13,9 @@ internal sealed record RecoveryResult(bool MayServe, bool MayVote, bool MayTakeS
     /// <summary>Nothing is wrong, but somebody needs the old events.</summary>
     public static RecoveryResult KeepsEvents { get; } = Sound with { MayDelete = false };
 
+    /// <summary>Nothing is wrong, but the actor's former class may recover next.</summary>
+    public static RecoveryResult Converting { get; } = KeepsEvents with { MayTakeSnapshots = false };
+
     /// <summary>The state may be wrong, and no later recovery would be better.</summary>
     public static RecoveryResult Doubtful(string problem) => KeepsEvents with { Problem = problem };
 

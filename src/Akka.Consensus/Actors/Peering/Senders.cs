@@ -24,7 +24,11 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
         if (packet.IsForAnotherClient(self))
             return Origin.Elsewhere;
         if (packet.IsFromHere)
+        {
+            peers.Participants.NoteInquiry(packet, sender);
             return from.Role == Role.Participant ? Origin.ItsParticipant : Origin.OwnNode;
+        }
+
         if (settings.HasGroupKey && !(packet.IsSealed && packet.IsFor(self)))
             return Origin.Elsewhere;
         var isThere = from.Role switch
@@ -41,6 +45,8 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
             peers.Routes.Gates.Open(place);
         if (isThere && packet.HasRelay)
             peers.Participants.AddRelay(place, from.Name);
+        if (isThere && packet.Message is NeedDecision && IsMembers(place))
+            peers.Participants.NoteInquiry(packet, sender);
         return (isThere, from.Role) switch
         {
             (false, _) => Origin.Elsewhere,

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Serialization;
 using NodeAddress = Akka.Actor.Address;
 
@@ -26,6 +27,7 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
 
     private readonly ConcurrentDictionary<NodeAddress, TimeSpan> _relays = new();
     private readonly ConcurrentDictionary<string, (NodeAddress Process, TimeSpan Until)> _hosts = new();
+    private readonly ConcurrentDictionary<string, (IActorRef Actor, TimeSpan Until)> _inquirers = new();
 
     /// <summary>Records that a participant's process has a relay.</summary>
     public void AddRelay(NodeAddress process, string participant)
@@ -40,6 +42,19 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
         if (!_relays.ContainsKey(process) && _relays.Count >= MaxRelays)
             _relays.Clear();
         _relays[process] = Clock.Now + TrustedFor;
+    }
+
+    /// <summary>
+    /// A shard holds back the messages for an entity that it is stopping, but the entity's commands may be waiting for a decision. So an
+    /// entity that asks for one also gets it directly.
+    /// </summary>
+    public void NoteInquiry(Packet packet, IActorRef sender)
+    {
+        if (packet is not { Message: NeedDecision, From.Role: Core.Role.Participant } || !MovableParticipants.IsName(packet.From.Name))
+            return;
+        if (_inquirers.Count >= MaxRelays)
+            _inquirers.Clear();
+        _inquirers[packet.From.Name] = (sender, Clock.Now + HostTrustedFor);
     }
 
     /// <summary>Sends to a participant. The message is lost if the name is invalid, or its address is gated.</summary>
@@ -78,6 +93,8 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     /// <summary>A voter may have no region for an entity. It uses a member that has just responded, or else all members.</summary>
     private void SendToMovable(string participant, Packet packet, IActorRef sender)
     {
+        if (packet.Message is Decide or Unknown && _inquirers.TryGetValue(participant, out var inquirer) && Clock.Now < inquirer.Until)
+            inquirer.Actor.Tell(packet, sender);
         if (!system.Settings.HasCluster || MovableParticipants.TryDeliver(system, participant, packet, sender))
             return;
         var isKnown = _hosts.TryGetValue(MovableParticipants.RouteOf(participant), out var host) && Clock.Now < host.Until;

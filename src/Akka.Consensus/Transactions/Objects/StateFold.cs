@@ -22,6 +22,9 @@ internal sealed class StateFold<TState>
         Original = new ObjectImprint(first!, ignoresUnusedLazies: true);
     }
 
+    /// <summary>Called when a function has changed the copy.</summary>
+    public Action? OnChangeInPlace { get; init; }
+
     /// <summary>The imprint of the first state; null if that was not copied.</summary>
     public ObjectImprint? Original { get; }
 
@@ -42,7 +45,11 @@ internal sealed class StateFold<TState>
             return State = function(State, argument);
         Rehearse(function, ObjectCopy.Of(argument));
         if (IsCopyChanged)
+        {
+            OnChangeInPlace?.Invoke();
             return State = _rehearsed;
+        }
+
         try
         {
             return State = function(State, argument);

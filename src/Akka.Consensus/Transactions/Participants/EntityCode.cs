@@ -50,11 +50,16 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     // From about this size, the copies take longer than the rest of a transaction.
     private const int ManyElements = 1000;
 
+    private readonly Dictionary<Type, long> _replayed = [];
+
     /// <summary>A recovery needs at most one copy for all its events: of the initial state, which other entities may share.</summary>
     public StateFold<TState>? Replay { get; set; }
 
     /// <summary>Null unless the recovery has read only a part of an operation, which another release has stored.</summary>
     public string? UnknownMember { get; private set; }
+
+    /// <summary>Whether the application has been seen to change its state in place.</summary>
+    public bool ChangesInPlace { get; private set; }
 
     public bool MayInterfere => actor.MayOperationsInterfere;
 
@@ -81,10 +86,9 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
         if (actor.IsInSnapshot)
             return state;
         adapters.Check(operation);
-        var fold = actor.IsRecovering ? Replay ??= Fold(state) : Fold(state);
         try
         {
-            return fold.Add(actor.Apply, operation);
+            return actor.IsRecovering ? AddToReplay(state, actor.Apply, operation) : Fold(state).Add(actor.Apply, operation);
         }
         catch (Exception cause)
         {
@@ -99,7 +103,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     }
 
     public TState ApplyFormer(TState state, object stored) =>
-        actor.IsInSnapshot ? state : (Replay ??= Fold(state)).Add(actor.ApplyFormerEvent, stored);
+        actor.IsInSnapshot ? state : AddToReplay(state, actor.ApplyFormerEvent, stored);
 
     /// <summary>Applies an event of the application as a replay will find it.</summary>
     public TState ApplyEvent(TState state, object row) =>
@@ -107,12 +111,26 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public StateFold<TState> Fold(TState state)
     {
-        var fold = new StateFold<TState>(state, actor.MayChangeStateInPlace);
+        var fold = new StateFold<TState>(state, actor.MayChangeStateInPlace) { OnChangeInPlace = () => ChangesInPlace = true };
         if (fold.Original?.Size > ManyElements)
             Warn($"copies more than {ManyElements} elements for each operation, because its state has mutable parts such as arrays.");
         if (fold.Original?.Unchecked is { } type)
             Warn($"cannot copy or compare the {type.Name} in its state. A change of it is applied repeatedly, and also after an abort.");
         return fold;
+    }
+
+    /// <summary>
+    /// A snapshot may follow the recovery, before any trial has shown a change in place. A search after each event would be slow, so only
+    /// the 1st, 2nd, 4th and so on of each type are examined.
+    /// </summary>
+    private TState AddToReplay(TState state, Func<TState, object, TState> apply, object stored)
+    {
+        var count = _replayed[stored.GetType()] = _replayed.GetValueOrDefault(stored.GetType()) + 1;
+        var isExamined = long.IsPow2(count) && !ChangesInPlace && actor.MayChangeStateInPlace;
+        var before = isExamined && !ObjectCopy.IsImmutable(state) ? new ObjectImprint(state!, ignoresUnusedLazies: true) : null;
+        var next = (Replay ??= Fold(state)).Add(apply, stored);
+        ChangesInPlace |= before?.FindChange() is not null;
+        return next;
     }
 
     private void Warn(string problem) => checks.Problems.Report($"{actor.GetType().Name} {problem} If Check and Apply change nothing in "

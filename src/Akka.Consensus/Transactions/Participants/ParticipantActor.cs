@@ -28,9 +28,6 @@ namespace Akka.Consensus.Transactions;
 /// </remarks>
 public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IParticipant
 {
-    // Akka's default is files below the working directory, which nobody chose. Events must not be deleted in exchange for such snapshots.
-    private const string DefaultSnapshotStore = "akka.persistence.snapshot-store.local";
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ParticipantTimers _timers = new(Context.System.Scheduler, Context.Self);
     private readonly ParticipantEffects _effects;
@@ -57,15 +54,14 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings);
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<MovableJournalSetup>().Value?.PluginId is { } shared)
             JournalPluginId = shared;
-        var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
-        int? interval = store is DefaultSnapshotStore or "" ? null : Wiring.Settings.ParticipantSnapshotInterval;
+        int? interval = SnapshotStores.IsChosen(Context.System.Settings.Config) ? Wiring.Settings.ParticipantSnapshotInterval : null;
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
             _lease = new JournalLease(Context, this, retention);
         _snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Checks, _log);
         OwnJournal = new ParticipantJournal(this, OwnRecovery, _snapshots.Plan, _lease, Checks);
         _effects = new ParticipantEffects(_timers, _owners, OwnJournal, stored => Store(_owners.Sign(stored)), Send, Expect, Tell);
         if (interval is null)
-            SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
+            SnapshotPluginId = SnapshotStores.None; // the default store fails if it cannot create its folder
     }
 
     /// <summary>Creates a participant that guards something outside its journal.</summary>
@@ -302,8 +298,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (!_effects.TryExecute())
             return;
         _traces.Update();
-        if (_snapshots.Plan.TryBegin(Role.Receipts.Count, Role.OutcomeCount))
-            _snapshots.Take(WhenDurable);
+        _snapshots.TakeIfDue(Role, OwnJournal);
         var (isSettled, awaitsForget) = (Role.IsSettled, Role.Branches.Count > 0);
         if (isSettled)
             Wiring.Active.Forget(Wiring.Name);

@@ -20,6 +20,8 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
 
     public ParticipantProblems Problems { get; } = ParticipantProblems.Of(context.System);
 
+    public bool HasFailed { get; private set; }
+
     private string Id => actor.PersistenceId;
 
     private string JournalId => actor.JournalPluginId ?? "";
@@ -30,6 +32,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
     /// <returns>Whether to log that.</returns>
     public bool Failed(bool isWrite, Exception cause)
     {
+        HasFailed = true;
         _failures.Add(Name, isWrite, cause, isLasting: cause is EntityStateException || ParticipantFailures.IsAboutData(cause));
         return _logLimit.TryPass(isWrite ? "failed write" : "failed recovery", Id);
     }
@@ -86,6 +89,12 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         if (!mayStart)
             _failures.AddRefusal(Name, problem);
     }
+
+    /// <summary>The next instance would fail in the same way, so only a snapshot ends the report.</summary>
+    public void ReportNoSnapshots(long events, string cause) => Report($"{Id}\nsnapshot",
+        $"The participant {Id} has stored {events} events without a snapshot, and each recovery replays them. {cause}", isPermanent: true);
+
+    public void SnapshotSaved() => Problems.ResolveEntity($"{Id}\nsnapshot");
 
     /// <summary>The journal has no trace of this loss, so a recovery must not end the report.</summary>
     public void ReportLostVote(TransactionId id) => LogAndReport($"{Id}\nvote",

@@ -8,6 +8,8 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     ParticipantChecks checks)
 {
     private readonly WriteOrder<Action> _writes = new(static action => action());
+    private int _holding;
+    private bool _isStashing;
 
     /// <summary>
     /// Whether the actor is recovering, or handles the result of a write. Akka does not begin to stash messages there: after a Persist in
@@ -15,15 +17,32 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// </summary>
     public bool IsInCallback { get; set; } = true;
 
+    /// <summary>Whether messages wait for a write of <see cref="Store"/>.</summary>
+    public bool IsHoldingMessages => _holding > 0;
+
     /// <summary>Runs an action when everything stored before is durable.</summary>
     public void WhenDurable(Action then) => _writes.Run(then);
 
     /// <summary>Writes an event of the role, or a change.</summary>
-    public void Store(object row, Action? done)
+    /// <param name="row">The event.</param>
+    /// <param name="done">Runs when it is durable.</param>
+    /// <param name="holdsMessages">Whether messages wait until then. Any of them may stop the actor, and skip what follows.</param>
+    public void Store(object row, Action? done, bool holdsMessages = false)
     {
         recovery.Stored(isOfCommand: false);
         var written = Begin(done);
-        actor.PersistAsync(row, _ => written());
+        if (!holdsMessages || (IsInCallback && !_isStashing))
+        {
+            actor.PersistAsync(row, _ => written());
+            return;
+        }
+
+        _holding++;
+        actor.Persist(row, _ =>
+        {
+            _holding--;
+            RunWhileStashing(written);
+        });
     }
 
     /// <summary>Writes all events or none. The actor handles no message until the last callback has run.</summary>
@@ -31,7 +50,20 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     {
         recovery.Stored(isOfCommand: true);
         var (written, next) = (rows.ConvertAll(row => Begin(() => done(row))), 0);
-        actor.PersistAll(rows, _ => written[next++]());
+        actor.PersistAll(rows, _ => RunWhileStashing(written[next++]));
+    }
+
+    private void RunWhileStashing(Action callback)
+    {
+        _isStashing = true;
+        try
+        {
+            callback();
+        }
+        finally
+        {
+            _isStashing = false;
+        }
     }
 
     private Action Begin(Action? done)

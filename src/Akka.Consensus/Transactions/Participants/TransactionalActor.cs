@@ -74,9 +74,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     /// <summary>
     /// Whether events stay in the journal after a snapshot, as projections need. By default they do if they have tags. Sharded entities
-    /// and singletons also keep them unless <c>akka.consensus.transactions.prune-events-after</c> is set.
+    /// and singletons also keep them unless <c>akka.consensus.transactions.prune-events-after</c> is set, and other actors if they override
+    /// <see cref="ApplyFormerEvent"/>.
     /// </summary>
-    protected virtual bool KeepsEvents => EventTags.Count > 0;
+    protected virtual bool KeepsEvents => EventTags.Count > 0 || (_appliesFormerEvents && Role.StableName is null);
 
     /// <summary>
     /// Whether the class from which this actor was converted may still run. If so, which is the default, the actor takes no snapshot of its
@@ -134,7 +135,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// subscribers or start a timer here. It is not called in recovery, for an abort, or for a read. An exception is only logged.
     /// </summary>
     /// <remarks>
-    /// A crash or a stop can skip the call. So restart timers in <see cref="ParticipantActor.Recovered"/>, and use
+    /// A crash or a PoisonPill can skip the call. So restart timers in <see cref="ParticipantActor.Recovered"/>, and use
     /// <see cref="CommittedOperations"/> for work that must not be lost.
     /// </remarks>
     /// <param name="committed">The operation, and its transaction.</param>
@@ -233,6 +234,12 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     public override void AroundPostStop()
     {
         _commands.Abandon();
+        if (OwnJournal.IsHoldingMessages && !Checks.HasFailed)
+        {
+            Problems.Report($"{GetType().Name} was stopped during a write, which can skip {nameof(OnCommitted)}. A PoisonPill does not "
+                + "wait for writes. Stop the actor with a message of your own, and set that as the HandOffStopMessage.", degrades: false);
+        }
+
         base.AroundPostStop();
     }
 
@@ -254,6 +261,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         return isHandled;
     }
 
+    private protected override bool Ignores(IMessage message) => _core.MustIgnore(message);
+
     private protected sealed override void Expect(FinishBranch finish) => _core.Expect(finish);
 
     private protected sealed override void Do(FinishBranch finish)
@@ -270,7 +279,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private protected sealed override void Store(IEvent stored, Action? done = null)
     {
         var tags = stored is Prepared or BranchDecided or Changed ? EventTags : [];
-        OwnJournal.Store(tags is { Count: > 0 } ? new Tagged(stored, tags) : stored, done);
+        var reachesHook = _hasHook && (stored is Changed
+            || (stored is BranchDecided { Decision: Decision.Commit } commit && Role.Find(commit.Id)?.IsReadOnly != true));
+        OwnJournal.Store(tags is { Count: > 0 } ? new Tagged(stored, tags) : stored, done, holdsMessages: reachesHook);
     }
 
     IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);

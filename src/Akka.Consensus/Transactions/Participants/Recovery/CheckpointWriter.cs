@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Event;
 using Akka.Persistence;
 
@@ -11,12 +12,15 @@ internal sealed class CheckpointWriter
 {
     private const string NoStore = "Set akka.persistence.snapshot-store.plugin to a durable store.";
 
+    // One failed snapshot is only logged, and the second in a row degrades health.
+    private const double ToleratedIntervals = 1.5;
+
     private readonly Eventsourced _actor;
     private readonly ParticipantRecovery _recovery;
     private readonly ParticipantChecks _checks;
     private readonly ILoggingAdapter _log;
     private readonly JournalLease? _lease;
-    private readonly bool _hasStore;
+    private readonly int? _interval;
     private long? _saving;
     private long? _deleting;
 
@@ -26,7 +30,7 @@ internal sealed class CheckpointWriter
     public CheckpointWriter(Eventsourced actor, int? interval, ParticipantRecovery recovery, JournalLease? lease, ParticipantChecks checks,
         ILoggingAdapter log)
     {
-        (_actor, _recovery, _lease, _checks, _log, _hasStore) = (actor, recovery, lease, checks, log, interval is not null);
+        (_actor, _recovery, _lease, _checks, _log, _interval) = (actor, recovery, lease, checks, log, interval);
         Plan = new SnapshotSchedule(interval, DeleteEvents, actor.DeleteSnapshots) { Pruning = lease?.Pruning };
 
         void DeleteEvents(long upTo)
@@ -44,13 +48,15 @@ internal sealed class CheckpointWriter
     /// Captures the state that results from all events stored so far, and writes it when the last of them is durable, under that event's
     /// sequence number.
     /// </summary>
-    public void Take(Action<Action> whenDurable)
+    public void TakeIfDue(ParticipantRole role, ParticipantJournal journal)
     {
+        if (!_recovery.Result.MayTakeSnapshots || !Plan.TryBegin(role.Receipts.Count, role.OutcomeCount))
+            return;
         try
         {
             var captured = _recovery.CreateCheckpoint();
             var kept = _lease?.Pruning.AddTo(captured, _lease.Mark) ?? captured;
-            whenDurable(() =>
+            journal.WhenDurable(() =>
             {
                 _saving = _actor.SnapshotSequenceNr;
                 _actor.SaveSnapshot(kept);
@@ -66,12 +72,16 @@ internal sealed class CheckpointWriter
     /// <returns>False if the message is for the application.</returns>
     public bool Handle(object message)
     {
+        // Until a conversion ends, the application's handlers take and delete the snapshots, as its former class did.
+        if (_recovery.HasCommands && _recovery.IsConverting)
+            return false;
         switch (message)
         {
             // Of two responses with one number, the second counts as the application's. So the last write is always a checkpoint.
             case SaveSnapshotSuccess saved when saved.Metadata.SequenceNr == _saving:
                 _saving = null;
                 Plan.Saved(saved.Metadata);
+                _checks.SnapshotSaved();
                 return true;
             case SaveSnapshotSuccess saved:
                 Repair(isNewestLost: saved.Metadata.SequenceNr == Plan.Durable);
@@ -115,10 +125,12 @@ internal sealed class CheckpointWriter
         if (upTo <= Plan.Durable || _recovery.IsConverting)
             return;
         _deleted = Math.Max(_deleted, upTo);
-        if (_hasStore)
-            Repair(isNewestLost: false);
-        else
+        if (_interval is null)
             Fail(NoStore);
+        else if (_recovery.Result is { MayTakeSnapshots: false, Problem: { } problem })
+            Fail(problem);
+        else
+            Repair(isNewestLost: false);
     }
 
     private void Repair(bool isNewestLost)
@@ -135,6 +147,10 @@ internal sealed class CheckpointWriter
         {
             _checks.ReportState($"It has deleted its events up to {_deleted}, and no snapshot with its votes replaces them. Remove the "
                 + $"call of DeleteMessages, and restore the events from a backup. {cause}");
+        }
+        else if (_actor.LastSequenceNr - Plan.Durable > _interval * ToleratedIntervals)
+        {
+            _checks.ReportNoSnapshots(_actor.LastSequenceNr - Plan.Durable, cause);
         }
     }
 

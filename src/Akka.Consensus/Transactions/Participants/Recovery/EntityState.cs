@@ -44,6 +44,8 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
         return unread is null ? verifier.Judge(core.State) : RecoveryResult.PartlyRead(unread);
     }
 
+    public void RefuseWork(string reason) => core.RefuseWork(reason);
+
     public ParticipantCheckpoint AddTo(ParticipantCheckpoint votes) =>
         votes with { State = verifier.Write(core.Latest), IsVerified = true };
 

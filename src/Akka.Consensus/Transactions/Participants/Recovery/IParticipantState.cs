@@ -37,4 +37,7 @@ internal interface IEntityState : IParticipantState
 
     /// <summary>Ends the replay, and judges how this release has read what was there.</summary>
     RecoveryResult Complete();
+
+    /// <inheritdoc cref="EntityCore{TState}.RefuseWork"/>
+    void RefuseWork(string reason);
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
@@ -9,6 +10,12 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Recovers a participant's votes and its state, and decides what it may do with them. Nothing else decides that.</summary>
 internal sealed class ParticipantRecovery
 {
+    private const string AcceptKey = "akka.consensus.transactions.accept-missing-events";
+
+    // A recovery is long if it reads the events of so many snapshot intervals.
+    private const int LongRecovery = 10;
+
+    private readonly ActorSystem _system;
     private readonly Eventsourced _actor;
     private readonly ParticipantRole _role;
     private readonly VoteOwners _owners;
@@ -17,11 +24,12 @@ internal sealed class ParticipantRecovery
     private readonly SnapshotSearch _search;
     private RecoveryResult _result = RecoveryResult.KeepsEvents;
     private bool _hasFormerHistory;
+    private long _rowsRead;
 
     public ParticipantRecovery(IActorContext context, Eventsourced actor, ParticipantRole role, VoteOwners owners,
         ConsensusSettings settings)
     {
-        (_actor, _role, _owners, _settings) = (actor, role, owners, settings);
+        (_system, _actor, _role, _owners, _settings) = (context.System, actor, role, owners, settings);
         _replay = new ReplayCheck(role);
         _search = new SnapshotSearch(actor, new JournalScan(context, actor), () => Entity?.AppliesFormerEvents != false);
     }
@@ -29,8 +37,10 @@ internal sealed class ParticipantRecovery
     /// <summary>A subclass sets it in its constructor; null if the journal has only votes.</summary>
     public IParticipantState? State { get; set; }
 
-    /// <summary>The application is asked each time whether it keeps its events, because that may depend on its state.</summary>
-    public RecoveryResult Result => Entity?.KeepsEvents == true ? _result.And(RecoveryResult.KeepsEvents) : _result;
+    /// <summary>What it may do now. A conversion ends while it runs, and whether it keeps its events may depend on its state.</summary>
+    public RecoveryResult Result => IsConverting ? _result.And(RecoveryResult.Converting)
+        : Entity?.KeepsEvents == true ? _result.And(RecoveryResult.KeepsEvents)
+        : _result;
 
     /// <summary>Whether the stores have anything that only a participant can read.</summary>
     public bool HasTransactions { get => field || _replay.HasOwnHistory; private set; }
@@ -47,19 +57,25 @@ internal sealed class ParticipantRecovery
     /// <summary>Whether the state already has the effect of the event that is being replayed.</summary>
     public bool IsInSnapshot => _actor.IsRecovering && _actor.LastSequenceNr <= _search.AppliedUpTo;
 
-    /// <summary>Whether a new snapshot would save the next recovery a search or an audit.</summary>
-    public bool WantsSnapshot => Entity?.IsAudited == true || (_search.HasRun && !IsConverting && _replay.Problem is null);
+    /// <summary>Whether a new snapshot would save the next recovery a search or an audit, or would end an accepted loss.</summary>
+    public bool WantsSnapshot => Entity?.IsAudited == true || (_result.Problem is null ? _search.HasRun : IsLossAccepted);
+
+    private bool IsLossAccepted => _settings.AcceptsMissingEvents.Contains(_actor.PersistenceId);
 
     private IEntityState? Entity => State as IEntityState;
 
     /// <summary>Holds a snapshot back from Akka until it is known to be the right one to begin with.</summary>
     /// <returns>The message for Akka's recovery; null for none.</returns>
-    public object? Intercept(object message) =>
-        (Entity is null ? message : Entity.Intercept(message)) is { } audited ? _search.Intercept(audited) : null;
+    public object? Intercept(object message)
+    {
+        if (message is ReplayedMessage)
+            _rowsRead++;
+        return (Entity is null ? message : Entity.Intercept(message)) is { } audited ? _search.Intercept(audited) : null;
+    }
 
     public void Restore(SnapshotOffer offer)
     {
-        _replay.Restored(offer.Metadata.SequenceNr, isOwn: offer.Snapshot is ParticipantCheckpoint);
+        _replay.Restored(offer.Metadata.SequenceNr, isOwn: offer.Snapshot is ParticipantCheckpoint, _search.FoundNoEvents);
         if (offer.Snapshot is ParticipantCheckpoint kept)
         {
             State?.Restore(kept);
@@ -91,9 +107,17 @@ internal sealed class ParticipantRecovery
     {
         _replay.Reach(_actor.LastSequenceNr);
         _hasFormerHistory = _actor.LastSequenceNr > 0;
-        var ofState = Entity?.Complete() ?? RecoveryResult.Sound;
-        var ofJournal = _replay.Problem is { } damage ? RecoveryResult.Doubtful(damage) : RecoveryResult.Sound;
-        return _result = JudgeBeginning().And(ofState).And(ofJournal).And(JudgeSetup());
+        var ofWriters = _replay.Duplicate is { } duplicate ? RecoveryResult.Doubtful(duplicate) : RecoveryResult.Sound;
+        _result = JudgeLoss().And(Entity?.Complete() ?? RecoveryResult.Sound).And(ofWriters).And(JudgeSetup());
+        if (!_result.MayVote)
+            Entity!.RefuseWork("Some of its events are missing, so its state may be wrong. The health check has the remedy.");
+        if (IsConverting && _rowsRead / LongRecovery >= _settings.ParticipantSnapshotInterval)
+        {
+            Warn($"{_actor.GetType().Name} reads all its events at each start, until its first transaction. When no former class of this "
+                + "actor can run any more, override SupportsFormerClass with false.");
+        }
+
+        return _result;
     }
 
     public void Stored(bool isOfCommand) => (HasCommands, HasTransactions) = (HasCommands || isOfCommand, HasTransactions || !isOfCommand);
@@ -102,11 +126,9 @@ internal sealed class ParticipantRecovery
     public void Restrict(RecoveryResult finding) => _result = _result.And(finding);
 
     /// <summary>The snapshot from which a later recovery continues.</summary>
-    /// <exception cref="InvalidOperationException">The participant may take none, or its state does not survive serialization.</exception>
+    /// <exception cref="InvalidOperationException">The state does not survive serialization.</exception>
     public ParticipantCheckpoint CreateCheckpoint()
     {
-        if (!_result.MayTakeSnapshots)
-            throw new InvalidOperationException(_result.Problem);
         var votes = (ParticipantCheckpoint)_owners.Sign(_role.CreateCheckpoint());
         return State?.AddTo(votes) ?? votes;
     }
@@ -117,16 +139,36 @@ internal sealed class ParticipantRecovery
         _role.Recover(stored);
     }
 
-    private RecoveryResult JudgeBeginning()
+    private RecoveryResult JudgeLoss()
     {
-        const string Problem = "Its first events were deleted, and no snapshot replaces them. Set SnapshotPluginId in its "
-            + "constructor to the store that has the snapshot, or use a new persistence id to begin with the initial state.";
-        if (Entity is null || !_replay.LacksBeginning)
+        var lacksState = Entity is not null && _replay.LacksBeginning;
+        if ((lacksState ? "Its first events were deleted, and no snapshot replaces them." : _replay.Loss) is not { } loss)
             return RecoveryResult.Sound;
-        return HasTransactions ? RecoveryResult.PartlyRead(Problem) : RecoveryResult.Unusable(Problem);
+
+        // Any other participant votes on the data of its resource, which has lost nothing.
+        if (Entity is null || IsLossAccepted)
+        {
+            return RecoveryResult.Doubtful($"{loss} Restore the events from a backup, or compare the state with the other participants "
+                + "and correct it. The report ends with a recovery from a later snapshot.");
+        }
+
+        var problem = $"{loss} It accepts no transaction or change. Set SnapshotPluginId to the store that has its latest snapshot, or "
+            + $"restore that or the events from a backup, and restart it. To continue without them, add its persistence id to {AcceptKey}.";
+        return lacksState && !HasTransactions ? RecoveryResult.Unusable(problem) : RecoveryResult.Incomplete(problem);
     }
 
-    /// <summary>The events of a movable participant keep its former instances from writing. Without a lease, nothing else does.</summary>
-    private RecoveryResult JudgeSetup() =>
-        _role.StableName is not null && _settings.PruneEventsAfter is null ? RecoveryResult.KeepsEvents : RecoveryResult.Sound;
+    private RecoveryResult JudgeSetup()
+    {
+        // The events of a movable participant keep its former instances from writing. Without a lease, nothing else does.
+        var isMovable = _role.StableName is not null;
+        if (isMovable && _settings.PruneEventsAfter is null)
+            return RecoveryResult.KeepsEvents;
+        if (SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId) is not { } weakness)
+            return RecoveryResult.Sound;
+        if (!_role.MayHaveLostVotes) // an in-memory journal has its own warning
+            Warn($"Participants of transactions delete no events, because {weakness}");
+        return RecoveryResult.KeepsEvents;
+    }
+
+    private void Warn(string problem) => ParticipantProblems.Of(_system).Report(problem, degrades: false);
 }

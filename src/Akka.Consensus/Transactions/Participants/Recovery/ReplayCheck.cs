@@ -8,11 +8,9 @@ internal sealed class ReplayCheck(ParticipantRole role)
 {
     public const string FencingRemedy = "Use a journal with a unique key on the sequence number, such as Akka.Persistence.Sql.";
 
-    private const string LossRemedy = "Restore the events from a backup, or compare the state with the other participants and correct it. "
-        + "The report ends with a recovery from a later snapshot.";
-
     private long _reached;
     private bool _hasBegun;
+    private bool _followsDeletion;
 
     /// <summary>The events that were replayed, or that the snapshot replaces.</summary>
     public long Count { get; private set; }
@@ -20,14 +18,20 @@ internal sealed class ReplayCheck(ParticipantRole role)
     /// <summary>Whether a participant has written any of the events, or the snapshot.</summary>
     public bool HasOwnHistory { get; private set; }
 
-    /// <summary>The first damage; null if there is none.</summary>
-    public string? Problem { get; private set; }
-
     /// <summary>Whether the first events are missing, and no snapshot replaces them.</summary>
     public bool LacksBeginning { get; private set; }
 
-    public void Restored(long sequenceNr, bool isOwn) =>
-        (_hasBegun, _reached, Count, HasOwnHistory) = (true, sequenceNr, sequenceNr, isOwn);
+    /// <summary>The first sign of later events that are missing; null if there is none.</summary>
+    public string? Loss { get; private set; }
+
+    /// <summary>The first sign of two writers; null if there is none.</summary>
+    public string? Duplicate { get; private set; }
+
+    /// <param name="sequenceNr">The snapshot's number.</param>
+    /// <param name="isOwn">Whether a participant has written it.</param>
+    /// <param name="followsDeletion">Whether all events before it are deleted. The deletion may then have gone further.</param>
+    public void Restored(long sequenceNr, bool isOwn, bool followsDeletion) =>
+        (_hasBegun, _followsDeletion, _reached, Count, HasOwnHistory) = (true, followsDeletion, sequenceNr, sequenceNr, isOwn);
 
     /// <param name="sequenceNr">The event's number.</param>
     /// <param name="stored">The event.</param>
@@ -36,9 +40,9 @@ internal sealed class ReplayCheck(ParticipantRole role)
     {
         Reach(sequenceNr - 1);
         if (stored is IEvent && sequenceNr == _reached)
-            Problem ??= $"Its journal has two events with the number {sequenceNr}, so two instances have written to it. {FencingRemedy}";
+            Duplicate ??= $"Its journal has two events with the number {sequenceNr}, so two instances have written to it. {FencingRemedy}";
         if (stored is BranchDecided { Decision: Decision.Commit } commit && !isInSnapshot && role.Find(commit.Id) is null)
-            Problem ??= $"Its journal has the commit of transaction {commit.Id}, but not the vote with the operation. {LossRemedy}";
+            Loss ??= $"Its journal has the commit of transaction {commit.Id}, but not the vote with the operation.";
         HasOwnHistory |= stored is IEvent;
         _reached = sequenceNr;
         Count++;
@@ -47,9 +51,10 @@ internal sealed class ReplayCheck(ParticipantRole role)
     /// <summary>All events up to this number should have been replayed. Those of a former actor may have harmless gaps.</summary>
     public void Reach(long sequenceNr)
     {
-        LacksBeginning |= !_hasBegun && sequenceNr > _reached;
-        _hasBegun = true;
-        if (HasOwnHistory && sequenceNr > _reached)
-            Problem ??= $"Its journal lacks the events {_reached + 1} to {sequenceNr}. {LossRemedy}";
+        var hasGap = sequenceNr > _reached;
+        LacksBeginning |= hasGap && !_hasBegun;
+        if (hasGap && (HasOwnHistory || _followsDeletion))
+            Loss ??= $"Its journal lacks the events {_reached + 1} to {sequenceNr}, or an event adapter drops them.";
+        (_hasBegun, _followsDeletion) = (true, false);
     }
 }

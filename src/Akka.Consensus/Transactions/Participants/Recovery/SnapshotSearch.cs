@@ -23,6 +23,9 @@ internal sealed class SnapshotSearch(Eventsourced actor, JournalScan scan, Func<
     /// <summary>Whether the newest snapshot is the application's.</summary>
     public bool HasRun { get; private set; }
 
+    /// <summary>Whether the journal has no event before that snapshot.</summary>
+    public bool FoundNoEvents { get; private set; }
+
     /// <summary>The events up to this number are replayed although the state already has their effects.</summary>
     public long AppliedUpTo { get; private set; }
 
@@ -46,6 +49,7 @@ internal sealed class SnapshotSearch(Eventsourced actor, JournalScan scan, Func<
         (_newest, HasRun) = (newest, true);
         scan.Begin(number, Add, unreadable =>
         {
+            FoundNoEvents = unreadable is null && _reached == 0 && number > 0;
             if (_reached < number)
                 _lastMissing = number;
             return unreadable is null && _firstOwn is not null ? Consider(newest) : End(newest);

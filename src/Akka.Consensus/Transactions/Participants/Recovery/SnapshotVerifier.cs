@@ -42,10 +42,11 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
     public Operation Write(TState state)
     {
         var written = wiring.Write(state!);
-        return FindDifference(state, (TState)wiring.Read(written)) is { } member
+        var readBack = wiring.Read(written);
+        return FindDifference(state, (TState)readBack) is { } member
             ? throw new InvalidOperationException($"{Operations.DescribeLoss(state!, member)} If the difference does not matter, "
                 + "override SnapshotComparer.")
-            : written;
+            : written with { Members = ApplicationCode.TryGet(() => new MemberUsage(readBack).ToHashes()) };
     }
 
     /// <summary>
@@ -56,6 +57,8 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
     {
         var stored = (TState)wiring.Read(kept.State
             ?? throw new EntityStateException($"The snapshot of {actor.PersistenceId} has no state, so this actor did not write it."));
+        if (wiring.OperationChecks.FindUnknownMember(kept.State, stored!) is { } unknown)
+            _result = RecoveryResult.PartlyRead($"It has read only a part of its snapshot, and keeps that. {unknown}");
         var restored = new StateFold<TState>(stored, isProtected: false);
         if (_audit is not var (events, fold))
             return restored;
@@ -106,7 +109,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         if (actor.SnapshotComparer is { } comparer)
             return comparer.Equals(state, other) ? null : "what SnapshotComparer compares";
         return ObjectComparison.FindDifference(state, other,
-            actor.MayChangeStateInPlace ? ObjectComparison.Scope.MutableState : ObjectComparison.Scope.State);
+            code.ChangesInPlace ? ObjectComparison.Scope.MutableState : ObjectComparison.Scope.State);
     }
 
     /// <summary>Whether serialization alone turns the replayed state into the stored one.</summary>

@@ -1,0 +1,217 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
+using Akka.Persistence;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>What an entity may do with a state that its recovery has not found or read in full.</summary>
+public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node), IDisposable
+{
+    private static readonly Rules<Points> Later =
+        new(new(0, 0), (state, move) => state with { Bonus = state.Bonus + move.Amount }, state => state.Amount + state.Bonus);
+
+    private static readonly Rules<Credit> Earlier = new(new(0), (state, move) => new(state.Amount + move.Amount), state => state.Amount);
+
+    private long NewestSnapshot => Node.Execute($"SELECT max(sequence_number) FROM snapshot WHERE persistence_id = '{Id}'") as long? ?? 0;
+
+    // Health lists only three participants, and the tests share a node.
+    public void Dispose() => Array.ForEach([Id, $"{Id}\nsnapshot"], ParticipantProblems.Of(System).ResolveEntity);
+
+    [Fact]
+    public async Task A_release_that_reads_a_snapshot_in_part_should_report_that_and_keep_the_snapshot()
+    {
+        await StartAsync(Later);
+        await FillSnapshotAsync();
+        RenameInSnapshots(nameof(Points), nameof(Credit));
+
+        await StartAsync(Earlier);
+        await ChangeRepeatedlyAsync(25);
+
+        Assert.Matches("Credit was written with a member that this release lacks", Problem);
+        Assert.Equal((10, 35), (NewestSnapshot, Node.CountEvents(Id)));
+        RenameInSnapshots(nameof(Credit), nameof(Points));
+        await AssertHealthyAsync(Later, 35);
+    }
+
+    [Fact]
+    public async Task A_property_that_was_never_used_should_stop_nothing()
+    {
+        await StartAsync(Later with { Apply = (state, move) => state with { Amount = state.Amount + move.Amount } });
+        await FillSnapshotAsync();
+        RenameInSnapshots(nameof(Points), nameof(Credit));
+
+        await AssertHealthyAsync(Earlier, 10);
+
+        await FillSnapshotAsync();
+    }
+
+    [Theory]
+    [InlineData("no snapshot")]
+    [InlineData("an older snapshot")]
+    [InlineData("a snapshot of the former class")]
+    public async Task An_entity_with_missing_events_should_only_finish_its_open_transactions(string found)
+    {
+        await StoreAsync(new PayIn("", 100), Change(-100));
+        await StartAsync(Converted);
+        var decide = await PrepareAsync("a", 7);
+        await BalanceAsync();
+        Node.Execute($"DELETE FROM journal WHERE persistence_id = '{Id}' AND sequence_number <= 2");
+        if (found != "no snapshot")
+            await StoreSnapshotAsync(1, found == "an older snapshot" ? CheckpointOf(100) : new PayIn("", 100));
+
+        await StartAsync(Converted);
+        await decide(Vote.Yes);
+
+        Assert.Matches("events are missing", await ChangeAsync(-100));
+        for (var i = 0; i < 12; i++)
+            Assert.Equal(AbortKind.Failed, Assert.IsType<Aborted>(await Node.CommitAsync((Actor, new Move("b", -100)))).Kind);
+        await RestartAsync<ConvertedCounter>();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>("next", Patience));
+        Assert.Matches("accept-missing-events", Problem);
+        await StoreSnapshotAsync(2, CheckpointOf(0));
+        await AssertHealthyAsync(Converted, 7);
+        Assert.Equal("done", await ChangeAsync(1));
+    }
+
+    [Fact]
+    public async Task A_commit_whose_vote_is_in_the_missing_snapshot_should_wait_for_the_repair()
+    {
+        await StartAsync(Sum);
+        var gate = System.ActorOf(Props.Create<Gate>(Id));
+        var committing = Node.Begin(new(), (Actor, new Move("a", 100)), (gate, 1)).CommitAsync(Patience);
+        await UntilAsync(() => Node.CountEvents(Id) == 1);
+        await FillSnapshotAsync();
+        DeleteFirstEvent();
+        Node.Execute($"UPDATE snapshot SET persistence_id = 'away' WHERE persistence_id = '{Id}'");
+        await StartAsync(Sum);
+
+        gate.Tell(Vote.Yes);
+        Assert.IsType<Committed>(await committing);
+
+        Node.Execute($"UPDATE snapshot SET persistence_id = '{Id}' WHERE persistence_id = 'away'");
+        await StartAsync(Sum);
+        await UntilAsync(async () => await BalanceAsync() == 110);
+        Assert.Null(Problem);
+    }
+
+    [Fact]
+    public async Task A_record_that_appears_twice_should_not_prevent_a_snapshot()
+    {
+        await StartAsync(OrdersWith(changesInPlace: false));
+
+        await FillSnapshotAsync();
+
+        await AssertHealthyAsync(OrdersWith(changesInPlace: false), 10);
+    }
+
+    [Fact]
+    public async Task An_entity_that_changes_a_shared_record_in_place_should_report_that_it_takes_no_snapshots()
+    {
+        await StartAsync(OrdersWith(changesInPlace: true));
+        await ChangeRepeatedlyAsync(21);
+        Assert.Matches("events without a snapshot.*identity of an object", Problem);
+
+        await StartAsync(OrdersWith(changesInPlace: true));
+        await ChangeRepeatedlyAsync(5);
+
+        Assert.Equal((26, 0), (await BalanceAsync(), NewestSnapshot));
+        await StartAsync(OrdersWith(changesInPlace: false));
+        await UntilAsync(() => Problem is null);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(12)]
+    public async Task A_converted_actor_should_take_its_first_snapshot_after_its_first_transaction(int formerEvents)
+    {
+        await StoreAsync([.. Enumerable.Repeat(new PayIn("", 1), formerEvents)]);
+        await RestartAsync<ConvertedCounter>();
+        await Task.WhenAll(Enumerable.Range(0, 15).Select(_ => Actor.Ask<long>("next", Patience)));
+        Assert.Equal(0, NewestSnapshot);
+
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) => counter.SaveSnapshot(new PayIn("", counter.Value))));
+        await UntilAsync(async () => await Actor.Ask<string>("others", Patience) == "saved");
+        await RestartAsync<ConvertedCounter>();
+        await Actor.Ask<long>("next", Patience);
+        Assert.IsType<PayIn>(await LoadSnapshotAsync());
+
+        await (await PrepareAsync("a", 1))(Vote.Yes);
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Actor.Ask<long>("next", Patience)));
+        await UntilAsync(async () => await LoadSnapshotAsync() is ParticipantCheckpoint);
+    }
+
+    [Fact]
+    public async Task Without_a_former_class_commands_should_get_snapshots_and_keep_their_events()
+    {
+        await RestartAsync<NewCounter>();
+
+        for (var upTo = 10; upTo <= 40; upTo += 10)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Actor.Ask<long>("next", Patience)));
+            await UntilAsync(() => NewestSnapshot == upTo);
+        }
+
+        await AssertHealthyAsync(Converted, 40);
+        Assert.Equal(40, Node.CountEvents(Id));
+    }
+
+    private static Rules<Orders> OrdersWith(bool changesInPlace) => new(new([], null), (state, move) =>
+    {
+        if (changesInPlace && state.Last is { } last)
+        {
+            last.Amounts.Add(move.Amount);
+            return state;
+        }
+
+        var order = new Order([move.Amount]);
+        return new(state.All.Add(order), order);
+    }, state => state.All.Sum(order => order.Amounts.Sum()));
+
+    private ParticipantCheckpoint CheckpointOf(long sum) => new([], [], [], [], Operations.Write(System, sum), IsVerified: true);
+
+    private async Task<object> LoadSnapshotAsync() => (await Persistence.Persistence.Instance.Apply(System).SnapshotStoreFor("")
+        .Ask<LoadSnapshotResult>(new LoadSnapshot(Id, SnapshotSelectionCriteria.Latest, long.MaxValue), Patience)).Snapshot.Snapshot;
+
+    private async Task RestartAsync<TActor>()
+        where TActor : ActorBase
+    {
+        if (Actor is not null)
+            await Node.CrashAsync(Actor);
+        Actor = System.ActorOf(Props.Create<TActor>(Id), Id);
+    }
+
+    private async Task ChangeRepeatedlyAsync(int count)
+    {
+        for (var i = 0; i < count; i++)
+            Assert.Equal("done", await ChangeAsync(1));
+    }
+
+    private async Task FillSnapshotAsync()
+    {
+        var before = NewestSnapshot;
+        await ChangeRepeatedlyAsync(10);
+        await UntilAsync(() => NewestSnapshot > before);
+    }
+
+    // Two releases have one name for their types. The names here have the same length, so the row stays valid.
+    private void RenameInSnapshots(string from, string to) =>
+        Node.Execute($"UPDATE snapshot SET snapshot = CAST(replace(snapshot, '{from}', '{to}') AS BLOB) WHERE persistence_id = '{Id}'");
+
+    private sealed record Credit(long Amount);
+
+    private sealed record Points(long Amount, long Bonus);
+
+    [Newtonsoft.Json.JsonObject(IsReference = false)]
+    private sealed record Order(List<long> Amounts);
+
+    private sealed record Orders(ImmutableList<Order> All, Order? Last);
+
+    private sealed class NewCounter(string id) : ConvertedCounter(id)
+    {
+        protected override bool SupportsFormerClass => false;
+    }
+}
