@@ -145,7 +145,10 @@ internal sealed class MemberUsage
 
         public bool IsDefault(object? value) => IsEmpty(value) || IsEmpty(Default)
             ? IsEmpty(value) && IsEmpty(Default)
-            : ObjectComparison.FindDifference(value, Default, ObjectComparison.Scope.Operation) is null;
+            : IsSameKind(value) && ObjectComparison.FindDifference(value, Default, ObjectComparison.Scope.Operation) is null;
+
+        // In the stored hashes, a list counts as used if its default is an ImmutableArray with the same items.
+        private bool IsSameKind(object? value) => (value is ValueType) == (Default is ValueType);
 
         // Many serializers do not tell null from empty.
         private static bool IsEmpty(object? value) => value is null or "" || ItemsOf(value)?.Cast<object?>().Any() == false;

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Transactions;
 /// </summary>
 internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 {
-    private static readonly ConcurrentDictionary<(ObjectShape, Scope), FieldInfo[]> Compared = [];
+    private static readonly ConcurrentDictionary<(ObjectShape Shape, Scope Scope), FieldInfo[]> Compared = [];
 
     private readonly Stack<(object? Left, object? Right, FieldInfo? Field)> _pending = new();
     private readonly HashSet<Visit> _seen = [];
@@ -52,8 +52,8 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     // The field behind a property is named <Property>k__BackingField.
     public static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
 
-    private static FieldInfo[] FieldsOf((ObjectShape Shape, Scope Scope) key) =>
-        Array.FindAll(key.Shape.ContentFields, field => !Skips(field, key.Scope));
+    public static FieldInfo[] FieldsOf(ObjectShape shape, Scope scope) =>
+        Compared.GetOrAdd((shape, scope), static key => Array.FindAll(key.Shape.ContentFields, field => !Skips(field, key.Scope)));
 
     public static bool Skips(FieldInfo field, Scope scope)
     {
@@ -63,25 +63,9 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
             .Any(attribute => attribute.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal));
     }
 
-    private static Type? ComparerOf(object collection)
-    {
-        var property = collection.GetType().GetProperty("Comparer") ?? collection.GetType().GetProperty("KeyComparer");
-        var comparer = property?.GetValue(collection);
-        var isDefault = property?.PropertyType == typeof(IEqualityComparer<string>) && ReferenceEquals(comparer, StringComparer.Ordinal);
-        return (isDefault ? EqualityComparer<string>.Default : comparer)?.GetType();
-    }
-
-    private static List<object?> KeysOf(IEnumerable items) => [.. (items is IDictionary map ? map.Keys : items).Cast<object?>()];
-
-    /// <summary>For each key on the left, the position of its partner. Keys without an equal one are paired in their order.</summary>
-    private static int[] Pair(List<object?> left, List<object?> right)
-    {
-        var places = Enumerable.Range(0, right.Count).ToLookup(i => right[i]);
-        var taken = new HashSet<int>();
-        var partners = left.ConvertAll(key => places[key].FirstOrDefault(taken.Add, -1));
-        var rest = new Queue<int>(Enumerable.Range(0, right.Count).Except(taken));
-        return [.. partners.Select(partner => partner < 0 ? rest.Dequeue() : partner)];
-    }
+    /// <summary>Whether its own Equals compares its content.</summary>
+    public static bool IsScalar(object value) => value.GetType().IsPrimitive
+        || value is string or Enum or decimal or DateTime or Uri or ISurrogated or Type or Google.Protobuf.IMessage;
 
     /// <summary>Whether one mutable object has become two, so that a change in place would reach only one of them.</summary>
     private bool IsSplit(object? left, object? right) => scope == Scope.MutableState && left is not (null or ValueType or string)
@@ -92,10 +76,11 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     {
         if (left is null || right is null || ReferenceEquals(left, right))
             return ReferenceEquals(left, right);
+        (left, right) = (CollectionComparison.Unwrap(left), CollectionComparison.Unwrap(right));
         var (type, shape) = (left.GetType(), ObjectShape.Of(left.GetType()));
         if (scope != Scope.Operation && left is DateTime time && right is DateTime otherTime && time.Kind != otherTime.Kind)
             return false;
-        if (type.IsPrimitive || left is string or Enum or decimal or DateTime or Uri or ISurrogated or Type or Google.Protobuf.IMessage)
+        if (IsScalar(left))
             return left.Equals(right);
         if (left is ReadOnlyMemory<byte> memory && right is ReadOnlyMemory<byte> otherMemory)
             return memory.Span.SequenceEqual(otherMemory.Span);
@@ -108,6 +93,8 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
             return true;
         }
 
+        if (type != right.GetType() && IsWrapper(left) && ObjectShape.Of(right.GetType()).IsCollection)
+            return ItemsMatch(left, right, field);
         if (shape.IsCollection && !(ObjectShape.Of(right.GetType()).IsCollection && ItemsMatch(left, right, field)))
             return false;
 
@@ -124,23 +111,33 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         // The inner structure of another library's collection depends on its history.
         if (shape.IsOpaque || (type.IsGenericType && left is IEnumerable && left.Equals(right)))
             return true;
-        foreach (var part in Compared.GetOrAdd((shape, scope), FieldsOf))
+        foreach (var part in FieldsOf(shape, scope))
             _pending.Push((part.GetValue(left), part.GetValue(right), type.IsValueType ? field ?? part : part));
         return true;
     }
+
+    /// <summary>Whether it only presents the items of another collection. A state may rely on the methods of its own wrapper.</summary>
+    private bool IsWrapper(object value) => ObjectShape.Is(value.GetType(), typeof(ArraySegment<>))
+        || (scope == Scope.Operation && value is IEnumerable && ObjectShape.Of(value.GetType()).Fields is [var only]
+            && only.GetValue(value) is IEnumerable);
 
     private bool ItemsMatch(object left, object right, FieldInfo? field)
     {
         if (left is byte[] bytes && right is byte[] otherBytes)
             return bytes.AsSpan().SequenceEqual(otherBytes);
-        var (keys, otherKeys) = (KeysOf((IEnumerable)left), KeysOf((IEnumerable)right));
-        if (keys.Count != otherKeys.Count || (scope != Scope.Operation && ComparerOf(left) != ComparerOf(right)))
+        var areMaps = left is IDictionary && right is IDictionary;
+        var (keys, otherKeys) = (KeysOf(left), KeysOf(right));
+        if (keys.Count != otherKeys.Count || (scope != Scope.Operation && !CollectionComparison.BehaveAlike(left, right, field)))
             return false;
-        var partners = ObjectShape.Of(left.GetType()).IsOrdered ? null : Pair(keys, otherKeys);
+        var isOrdered = ObjectShape.Of(left.GetType()).IsOrdered || ObjectShape.Is(left.GetType(), typeof(ArraySegment<>))
+            || (scope != Scope.Operation && CollectionComparison.IsSorted(left));
+        var partners = isOrdered ? null : CollectionComparison.Pair(keys, otherKeys, scope);
         Push(keys, otherKeys);
         if (left is IDictionary map && right is IDictionary otherMap)
             Push([.. map.Values.Cast<object?>()], [.. otherMap.Values.Cast<object?>()]);
         return true;
+
+        List<object?> KeysOf(object items) => [.. (areMaps ? ((IDictionary)items).Keys : (IEnumerable)items).Cast<object?>()];
 
         void Push(List<object?> items, List<object?> others)
         {

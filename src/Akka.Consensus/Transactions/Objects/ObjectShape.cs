@@ -47,7 +47,7 @@ internal sealed class ObjectShape
             .Where(field => field.IsInitOnly && field.FieldType == field.DeclaringType).ToArray();
         Choices = constants.Length > 1 ? constants : [];
         IsCollection = type.IsArray || parts.Exists(IsStandardCollection);
-        IsOrdered = IsCollection && JsonDigest.PromisesOrder(type);
+        IsOrdered = IsCollection && (JsonDigest.PromisesOrder(type) || Is(type, typeof(ConcurrentStack<>)));
         ContentFields = Array.FindAll(Fields, field => !IsStandardCollection(field.DeclaringType!));
         IsShownByText = !type.IsGenericType && IsIn(type, "System.", "Newtonsoft.Json.Linq") && type.Namespace != "System.Data"
             && type.GetMethod(nameof(ToString), Type.EmptyTypes)?.DeclaringType is { } owner
@@ -103,6 +103,8 @@ internal sealed class ObjectShape
 
     public static ObjectShape Of(Type type) => Known.GetOrAdd(type, static type => new ObjectShape(type));
 
+    public static bool Is(Type type, Type generic) => type.IsGenericType && type.GetGenericTypeDefinition() == generic;
+
     // The compiler's types for collection expressions and iterators have names that begin with a bracket.
     private static bool IsStandardCollection(Type type) => !type.IsValueType && type.IsAssignableTo(typeof(System.Collections.IEnumerable))
         && (type.Name.StartsWith('<') || IsIn(type, "System.Collections", "System.Linq", "Google.Protobuf"))
@@ -113,8 +115,6 @@ internal sealed class ObjectShape
         && (IsIn(finalized, "System", "Microsoft")
             || finalized.GetFields(Own).Select(f => f.FieldType).Any(f => f.IsPointer || f == typeof(nint) || f == typeof(nuint)
                 || f.IsAssignableTo(typeof(IDisposable)) || IsIn(f, "System.Runtime.InteropServices")));
-
-    private static bool Is(Type type, Type generic) => type.IsGenericType && type.GetGenericTypeDefinition() == generic;
 
     private static bool IsIn(Type type, params string[] namespaces) =>
         Array.Exists(namespaces, name => type.Namespace?.StartsWith(name, StringComparison.Ordinal) == true);
