@@ -23,6 +23,7 @@ public static class JsonSerializerExtensions
     /// with <see cref="HardeningExtensions.WithHardenedSerialization"/>. A type is stored under its simple name, or under its
     /// <see cref="JsonManifestAttribute"/>. The host fails to start if two types have the same name, or if the identifier is taken.
     /// Members can be of the types <see cref="IActorRef"/>, <see cref="ActorPath"/> and <see cref="Address"/>.
+    /// An operation or a result that loses data in JSON is refused, and the start logs a warning for types that cannot be read back.
     /// </summary>
     /// <typeparam name="TMarker">The marker interface. Generic types that implement it cannot be serialized.</typeparam>
     /// <param name="builder">The ActorSystem's builder.</param>
@@ -52,7 +53,18 @@ public static class JsonSerializerExtensions
             {
                 RequireNoClash((ExtendedActorSystem)system, identifier, manifests);
                 WarnIfReserved(system, identifier, marker);
+                WarnOfUnfitTypes(system, new MarkedJsonSerializer((ExtendedActorSystem)system, identifier, manifests, copy));
             });
+    }
+
+    /// <summary>The start does not fail, because the application may never serialize such a type.</summary>
+    private static void WarnOfUnfitTypes(ActorSystem system, MarkedJsonSerializer serializer)
+    {
+        foreach (var type in serializer.Manifests.Marked)
+        {
+            if (serializer.FindProblem(type) is { } problem)
+                system.ConsensusLog().Warning("{0} may not survive serialization as JSON. {1}", type, problem);
+        }
     }
 
     private static void WarnIfReserved(ActorSystem system, int identifier, Type marker)

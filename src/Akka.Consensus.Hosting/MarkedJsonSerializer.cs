@@ -1,6 +1,8 @@
 using System.Runtime.Serialization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Akka.Actor;
+using Akka.Consensus.Transactions;
 using Akka.Serialization;
 
 namespace Akka.Consensus.Hosting;
@@ -8,7 +10,7 @@ namespace Akka.Consensus.Hosting;
 /// <summary>System.Text.Json for the types of a marker interface. Thread-safe.</summary>
 /// <remarks>Each failure is a <see cref="SerializationException"/>, for which Akka.Remote drops the message, not the connection.</remarks>
 internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int identifier, JsonManifests manifests,
-    JsonSerializerOptions options) : SerializerWithStringManifest(system)
+    JsonSerializerOptions options) : SerializerWithStringManifest(system), IStrictSerializer
 {
     // The first converter that matches is used, so those of the application keep their precedence.
     private readonly JsonSerializerOptions _options =
@@ -17,6 +19,14 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
     public override int Identifier => identifier;
 
     public JsonManifests Manifests => manifests;
+
+    /// <inheritdoc cref="JsonTypeCheck.FindProblem"/>
+    public string? FindProblem(Type type) => JsonTypeCheck.FindProblem(type, _options);
+
+    public bool HasLostType(object value, object readBack) => readBack is JsonElement or JsonNode && value is not (JsonElement or JsonNode);
+
+    public bool WritesSame(object value, object readBack) =>
+        JsonElement.DeepEquals(JsonSerializer.SerializeToElement(value, _options), JsonSerializer.SerializeToElement(readBack, _options));
 
     public override string Manifest(object o) => manifests.ManifestOf(o.GetType());
 

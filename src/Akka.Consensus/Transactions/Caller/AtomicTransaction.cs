@@ -17,6 +17,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
 
     private readonly List<(string Participant, Operation Operation)> _parts = [];
     private string? _loss;
+    private string? _strictLoss;
     private bool _isBegun;
     private bool _isRepeatable;
 
@@ -76,8 +77,11 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (_parts.Sum(p => p.Operation.Size) + written.Size > Run.MaxBytes)
             throw new ArgumentException($"The operations of a transaction may take at most {Run.MaxBytes} bytes together. "
                 + "They are sent in one message.", nameof(operation));
-        _parts.Add((name, OperationChecks.Of(system).Inspect(operation, written, out var loss)));
+        var checks = OperationChecks.Of(system);
+        _parts.Add((name, checks.Inspect(operation, written, out var loss)));
         _loss ??= loss;
+        if (loss is not null && checks.IsStrictFor(operation))
+            _strictLoss ??= loss;
     }
 
     public async Task<TransactionOutcome> CommitAsync(TimeSpan timeout, CancellationToken cancellationToken = default)
@@ -86,6 +90,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         var limit = Durations.Wait(timeout, nameof(timeout));
         RequireOpen();
         RequireParticipant();
+        if (_strictLoss is not null)
+            throw new ArgumentException(_strictLoss);
         _isBegun = true;
         Transaction transaction;
         try

@@ -47,6 +47,22 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         return null;
     }
 
+    /// <summary>Describes the first part of an operation that has another class in its copy, among those changes that matter.</summary>
+    public static string? FindChangedClass(object value, object copy, Func<object, object, bool> matters)
+    {
+        var comparison = new ObjectComparison(Scope.Operation);
+        comparison._pending.Push((value, copy, null));
+        while (comparison._pending.TryPop(out var next))
+        {
+            if (comparison.Matches(next.Left, next.Right, next.Field) || next is not ({ } left, { } right, var field))
+                continue;
+            if (left.GetType() != right.GetType() && matters(left, right))
+                return $"the {left.GetType().Name}{(field is null ? "" : $" in {Describe(field)}")} is read back as {right.GetType().Name}";
+        }
+
+        return null;
+    }
+
     private static string Describe(FieldInfo? field) => field is null ? "the value" : $"{field.DeclaringType!.Name}.{NameOf(field)}";
 
     // The field behind a property is named <Property>k__BackingField.

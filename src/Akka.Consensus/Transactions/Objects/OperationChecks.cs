@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors;
@@ -23,15 +24,16 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
         if (TryGet(() => Operations.Read(system, written)) is not { } readBack)
             return written; // a participant that cannot read it either votes no, and gives the reason
         var members = TryGet(() => new MemberUsage(readBack).ToHashes());
-        if (WarnIfDifferent(operation, readBack))
-            loss = RefusalOf(operation, () => FindRegenerated(written, readBack) ?? FindDropped(operation, readBack));
+        loss = RefusalOf(operation, readBack, () => FindRegenerated(written, readBack) ?? FindDropped(operation, readBack));
         return written with { Members = members };
     }
 
     /// <summary>Warns once for each type that differs after serialization.</summary>
-    /// <returns>Why the value must be refused; null unless data was dropped.</returns>
-    public string? FindLoss(object value, object? readBack) =>
-        WarnIfDifferent(value, readBack) ? RefusalOf(value, () => FindDropped(value, readBack)) : null;
+    /// <returns>Why the value must be refused; null unless it has lost data or its meaning.</returns>
+    public string? FindLoss(object value, object? readBack) => RefusalOf(value, readBack, () => FindDropped(value, readBack));
+
+    /// <summary>Whether CommitAsync and TryChange also refuse this operation for a loss.</summary>
+    public bool IsStrictFor(object operation) => system.Serialization.FindSerializerFor(operation) is IStrictSerializer;
 
     /// <returns>A description if this release has read only a part of what the sender has written; otherwise null.</returns>
     public string? FindUnknownMember(Operation written, object read)
@@ -47,23 +49,42 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     private static string? FindDropped(object value, object? readBack) =>
         new MemberUsage(value).FindDroppedIn(new MemberUsage(readBack, fillsCaches: true));
 
+    // Serializers choose their own classes for collections, numbers and actor references.
+    private static bool HasMeaningfulClass(object part) =>
+        part is not (IEnumerable or Enum) && !MemberUsage.IsOfLibrary(part.GetType()) && !ObjectShape.Of(part.GetType()).IsOpaque;
+
     // An initializer such as Guid.NewGuid() hides the loss of a member, and gives each replay another value.
     private string? FindRegenerated(Operation written, object readBack) =>
         ObjectComparison.FindDifference(readBack, Operations.Read(system, written), ObjectComparison.Scope.Operation);
 
-    private bool WarnIfDifferent(object value, object? readBack)
+    private string? RefusalOf(object value, object? readBack, Func<string?> findLost)
     {
         if (TryGet(() => ObjectComparison.FindDifference(value, readBack, ObjectComparison.Scope.Operation)) is not { } difference)
-            return false;
+            return null;
         if (_warned.TryAdd(value.GetType(), true))
             system.ConsensusLog().Warning("{0}", Operations.DescribeLoss(value, difference));
-        return true;
+        if (!_refuses)
+            return null;
+        var problem = TryGet(findLost) is { } member
+            ? $"{member} is lost. Use a public property with a setter, mark a cache with [NonSerialized]"
+            : TryGet(() => FindAltered(value, readBack, difference));
+        return problem is null ? null : $"{value.GetType().Name} does not survive serialization: {problem}, or {OptOut}.";
     }
 
-    private string? RefusalOf(object value, Func<string?> findLost) => _refuses && TryGet(findLost) is { } member
-        ? $"{value.GetType().Name} does not survive serialization: {member} is lost. Use a public property with a setter, mark a "
-            + $"cache with [NonSerialized], or {OptOut}."
-        : null;
+    /// <summary>Finds a change of meaning that leaves every member with a value.</summary>
+    private string? FindAltered(object value, object? readBack, string difference)
+    {
+        if (readBack is null || IsConverted(ManifestOf(value), readBack))
+            return null;
+        var strict = system.Serialization.FindSerializerFor(value) as IStrictSerializer;
+        if (ObjectComparison.FindChangedClass(value, readBack, Matters) is { } change)
+            return $"{change}. Declare the exact type, register the subclass with the serializer (as with [JsonDerivedType])";
+        return strict?.WritesSame(value, readBack) == false
+            ? $"{difference} differs afterwards. Use a public property with a setter, replace a stack with a list"
+            : null;
+
+        bool Matters(object part, object copy) => HasMeaningfulClass(part) || strict?.HasLostType(part, copy) == true;
+    }
 
     private bool IsPartlyRead(Operation written, object read)
     {
@@ -72,11 +93,13 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
         var usage = new MemberUsage(read);
 
         // If this release writes the same bytes, the sender has only computed the member from the others.
-        return usage.Lacks(used) && !IsConverted(written, read)
+        return usage.Lacks(used) && !IsConverted(written.Manifest, read)
             && (usage.MayKeepUnknownFields || !written.Content.Equals(TryGet(() => Operations.Write(system, read))?.Content));
     }
 
     // A serializer that returns a type with another manifest has converted the operation on purpose.
-    private bool IsConverted(Operation written, object read) =>
-        Akka.Serialization.Serialization.ManifestFor(system.Serialization.FindSerializerFor(read), read) != written.Manifest;
+    private bool IsConverted(string manifest, object read) => ManifestOf(read) != manifest;
+
+    private string ManifestOf(object value) =>
+        Akka.Serialization.Serialization.ManifestFor(system.Serialization.FindSerializerFor(value), value);
 }
