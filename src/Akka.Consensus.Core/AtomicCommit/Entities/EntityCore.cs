@@ -94,7 +94,9 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         reason = Objection ?? reason;
         if (vote == Vote.No || Objection is not null)
             return false;
-        var written = code.Write(operation);
+        (var written, reason) = code.Write(operation);
+        if (reason is not null)
+            return false;
         var stored = code.ReaderOf(written);
         var next = trial.Apply(stored);
         reason = FindInterference(trial, stored);

@@ -11,8 +11,8 @@ internal interface IEntityCode<TState>
     /// <param name="read">An object that was read from it before, which is reused if it is immutable; null for none.</param>
     Func<object> ReaderOf(Operation operation, object? read = null);
 
-    /// <summary>Serializes a change outside any transaction.</summary>
-    Operation Write(object operation);
+    /// <summary>Serializes a change outside any transaction. With a refusal, the change must not be stored.</summary>
+    (Operation Written, string? Refusal) Write(object operation);
 
     IReadOnlyList<string> KeysOf(object operation);
 

@@ -71,10 +71,11 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
         return () => last is not null && ObjectCopy.IsImmutable(last) ? last : last = wiring.Read(operation);
     }
 
-    public Operation Write(object operation)
+    public (Operation Written, string? Refusal) Write(object operation)
     {
         adapters.Check(operation);
-        return wiring.OperationChecks.Inspect(operation, wiring.Write(operation), out _);
+        var written = wiring.OperationChecks.Inspect(operation, wiring.Write(operation), out var loss);
+        return (written, loss is not null && wiring.OperationChecks.IsStrictFor(operation) ? loss : null);
     }
 
     public IReadOnlyList<string> KeysOf(object operation) => [.. actor.KeysOf(operation)];

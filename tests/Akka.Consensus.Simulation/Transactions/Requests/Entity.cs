@@ -22,7 +22,7 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
 
     public IReadOnlyList<string> KeysOf(object operation) => ((Access)operation).Keys;
 
-    public Operation Write(object operation) => ((Access)operation).ToOperation();
+    public (Operation Written, string? Refusal) Write(object operation) => (((Access)operation).ToOperation(), null);
 
     public ITrial<WriteHistory> BeginTrial(WriteHistory state) => new Trial(this, state, interference);
 
