@@ -87,6 +87,26 @@ public sealed class RepeatedAttemptsSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void A_duplicate_should_also_wait_for_the_undo_after_a_restart(bool isFromCheckpoint)
+    {
+        var first = Begin(Tag);
+        _role.Answer(_now, first.Id, Vote.Yes, reason: null, _effects);
+        _role.Receive(_now, Voter, new Decide(first, Decision.Abort), _effects);
+        Restart(isFromCheckpoint);
+        _role.Start(_now, _effects);
+
+        var second = Begin(Tag);
+        _role.Tick(_now, _effects);
+        Assert.False(HasRun(second));
+
+        _role.Finish(first.Id, _effects);
+        _role.Tick(_now, _effects);
+        Assert.True(HasRun(second));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void A_correction_of_the_wall_clock_should_expire_no_id(bool isRestarted)
     {
         Commit(Tag);

@@ -49,6 +49,17 @@ public sealed class ConfiguredLimitsSpec
         Assert.Equal(3, (await Task.WhenAll(calls)).Count(outcome => outcome is Committed));
     }
 
+    [Fact]
+    public async Task A_call_that_throws_should_give_up_its_place()
+    {
+        await using var cluster = await StartAsync("max-concurrent = 4, max-waiting = 2, retry-interval = 5s, suspicion-timeout = 20s");
+
+        for (var i = 0; i < 3; i++)
+            await Assert.ThrowsAsync<ArgumentException>(() => Begin(id: null, failures: 5).ExecuteAsync(Patience));
+
+        Assert.IsType<Committed>(await Begin(id: null).ExecuteAsync(Patience));
+    }
+
     private static void AssertOverloaded(string reason, TransactionOutcome outcome)
     {
         var aborted = Assert.IsType<Aborted>(outcome);
@@ -63,9 +74,9 @@ public sealed class ConfiguredLimitsSpec
         return await Begin("last").ExecuteAsync(Patience);
     }
 
-    private IAtomicTransaction Begin(string? id)
+    private IAtomicTransaction Begin(string? id, int? failures = null)
     {
-        var transaction = _transactions.Begin(new() { Id = id });
+        var transaction = _transactions.Begin(new() { Id = id, Failures = failures });
         transaction.Enlist(_participant, "work");
         return transaction;
     }
