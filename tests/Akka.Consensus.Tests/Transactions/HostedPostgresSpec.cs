@@ -95,8 +95,17 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     {
         var (first, second) = (await StartShopAsync(), await StartShopAsync());
         await UntilUpAsync(first, second);
-        await StopAsync(await StartPlainAsync(first, "orders", "before the restart"));
-        var earlier = await StartPlainAsync(first, "orders", "first");
+        foreach (var sale in new[] { "before the restart", "after the restart" })
+        {
+            var restarted = await StartPlainAsync(first, "restarted", sale);
+            await UntilAsync(() => ActiveTransactions.Get(first.System()).List().Count == 0);
+            await StopAsync(restarted);
+        }
+
+        // Seconds after a commit, an actor writes one more row. With a rival in its journal, it would then restart and take the database
+        // back before it could notice the rival. So this one only refuses a sale.
+        var earlier = await StartPlainAsync(first, "orders");
+        Assert.Equal(new Aborted("bob is not a customer"), await SellAsync(first, "first", "bob"));
         Assert.Empty(ParticipantProblems.Of(first.System()).Degrading);
         var later = await StartPlainAsync(second, "orders", "second");
 
@@ -208,13 +217,14 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     private Props PropsOf(string persistenceId) => PostgresParticipant.Props(persistenceId, _source, async (transaction, operation, stop) =>
         (await new Samples.Invoices().ExecuteAsync(transaction, operation, stop)).Refusal?.Reason);
 
-    private async Task<IActorRef> StartPlainAsync(IHost host, string persistenceId, string sale)
+    private async Task<IActorRef> StartPlainAsync(IHost host, string persistenceId, string? sale = null)
     {
         // A watcher can learn of an actor's end before its parent has freed the name.
         await UntilAsync(() => ((ExtendedActorSystem)host.System()).Guardian.GetChild(["invoices"]).IsNobody());
         var actor = host.System().ActorOf(PropsOf(persistenceId), "invoices");
         ActorRegistry.For(host.System()).Register<Samples.Invoices>(actor, overwrite: true);
-        Assert.IsType<Committed>(await SellAsync(host, sale));
+        if (sale is not null)
+            Assert.IsType<Committed>(await SellAsync(host, sale));
         return actor;
     }
 
