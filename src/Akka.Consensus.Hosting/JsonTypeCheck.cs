@@ -29,12 +29,30 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
         try
         {
             options.MakeReadOnly(populateMissingResolver: true);
-            return new JsonTypeCheck(options).Inspect(type, type.Name);
+            return FindRejectedDiscriminator(type, options) ?? new JsonTypeCheck(options).Inspect(type, type.Name);
         }
         catch (Exception unsupported)
         {
             return unsupported.Message;
         }
+    }
+
+    // A value is written with the $type of its base type, but read as its own type, which must then skip that property.
+    private static string? FindRejectedDiscriminator(Type type, JsonSerializerOptions options)
+    {
+        var info = options.GetTypeInfo(type);
+        var skipsUnknown = (info.UnmappedMemberHandling ?? options.UnmappedMemberHandling) == JsonUnmappedMemberHandling.Skip
+            && options.ReferenceHandler != ReferenceHandler.Preserve;
+        if (skipsUnknown || info.PolymorphismOptions is not null)
+            return null;
+        List<Type> ancestors = [.. type.GetInterfaces()];
+        for (var parent = type.BaseType; parent is not null; parent = parent.BaseType)
+            ancestors.Add(parent);
+        return ancestors.SelectMany(ancestor => ancestor.GetCustomAttributes<JsonDerivedTypeAttribute>())
+            .Any(derived => derived.DerivedType == type && derived.TypeDiscriminator is not null)
+            ? "With these options, a [JsonDerivedType] is readable only as a member of another type. Wrap it, or use the default "
+                + "UnmappedMemberHandling and ReferenceHandler."
+            : null;
     }
 
     private static bool IsRestored(JsonPropertyInfo property) => property.Set is not null || property.AssociatedParameter is not null;

@@ -132,6 +132,15 @@ public sealed class JsonShapesSpec : IAsyncLifetime
             string.Join(' ', named.Select(type => type.Name).Order(StringComparer.Ordinal)));
     }
 
+    [Fact]
+    public void A_derived_type_should_be_named_if_the_options_reject_its_discriminator()
+    {
+        Assert.Null(JsonTypeCheck.FindProblem(typeof(Port), JsonSerializerOptions.Default));
+        Assert.Null(JsonTypeCheck.FindProblem(typeof(Route), JsonSerializerOptions.Strict));
+        Assert.Matches("only as a member", JsonTypeCheck.FindProblem(typeof(Port), JsonSerializerOptions.Strict));
+        Assert.Matches("only as a member", JsonTypeCheck.FindProblem(typeof(Port), new() { ReferenceHandler = ReferenceHandler.Preserve }));
+    }
+
     private async Task AssertAcceptedAsync(IData value)
     {
         Assert.IsType<Committed>(await Begin(value).ExecuteAsync(Patience));
