@@ -62,7 +62,7 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
         check.Replayed(1, new Core.AtomicCommit.ParticipantStarted(), isInSnapshot: false);
         check.Replayed(1, new Core.AtomicCommit.ParticipantStarted(), isInSnapshot: false);
 
-        Assert.Matches("two events with the number 1", check.Problem);
+        Assert.Matches("two events with the number 1", check.Duplicate);
     }
 
     [Fact]

@@ -32,10 +32,10 @@ internal class CommandScheduler<TState>(ParticipantRole role, EntityCore<TState>
             + "'akka-consensus transactions' shows what it waits for."
         : null);
 
-    public virtual void Wait(TimeSpan now)
+    public void Wait(TimeSpan now)
     {
         _waitingSince ??= now;
-        role.PauseVotes();
+        PauseVotes();
     }
 
     /// <summary>Whether the wait is over. One for the journal has no limit here, because the journal's own timeout ends it.</summary>
@@ -51,4 +51,6 @@ internal class CommandScheduler<TState>(ParticipantRole role, EntityCore<TState>
     }
 
     public virtual void EndTurn(TimeSpan now, Effects effects) => role.ResumeVotes(now, effects);
+
+    protected virtual void PauseVotes() => role.PauseVotes();
 }

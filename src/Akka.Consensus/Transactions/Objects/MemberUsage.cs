@@ -62,9 +62,9 @@ internal sealed class MemberUsage
         .Select(use => use.Key.Name.Length > 0 ? $"{use.Key.Parent}.{use.Key.Name}".TrimStart('.') : "an element").FirstOrDefault();
 
     /// <summary>The value of <see cref="Operation.Members"/>. It is stored, so it must be the same in all releases.</summary>
-    public Value? ToHashes()
+    public Value? ToHashes(int maxBytes = Operation.MaxMemberBytes)
     {
-        var bytes = UsedHashes.Order().SelectMany(hash => new[] { (byte)hash, (byte)(hash >> 8) }).Take(Operation.MaxMemberBytes).ToArray();
+        var bytes = UsedHashes.Order().SelectMany(hash => new[] { (byte)hash, (byte)(hash >> 8) }).Take(maxBytes).ToArray();
         return bytes.Length == 0 ? null : Value.Wrap(bytes);
     }
 

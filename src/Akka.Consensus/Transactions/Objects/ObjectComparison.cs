@@ -24,6 +24,9 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         /// <summary>The fields without [NonSerialized], the comparers of collections, and the kind of a DateTime.</summary>
         State,
 
+        /// <summary>As <see cref="State"/>, and two references to one object with setters must still lead to one object.</summary>
+        StateWithSetters,
+
         /// <summary>As <see cref="State"/>, and two references to one mutable object must still lead to one object.</summary>
         MutableState,
 
@@ -84,8 +87,11 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         || value is string or Enum or decimal or DateTime or Uri or ISurrogated or Type or Google.Protobuf.IMessage;
 
     /// <summary>Whether one mutable object has become two, so that a change in place would reach only one of them.</summary>
-    private bool IsSplit(object? left, object? right) => scope == Scope.MutableState && left is not (null or ValueType or string)
+    private bool IsSplit(object? left, object? right) => left is not (null or ValueType or string) && HasIdentity(left)
         && right is not null && !_partners.TryAdd(left, right) && _partners[left] != right && !ObjectCopy.IsImmutable(left);
+
+    private bool HasIdentity(object value) => scope == Scope.MutableState
+        || (scope == Scope.StateWithSetters && ObjectShape.Of(value.GetType()) is { IsCollection: false, IsReadOnly: false });
 
     /// <summary>Compares two objects, and queues their parts.</summary>
     private bool Matches(object? left, object? right, FieldInfo? field)

@@ -46,7 +46,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         return FindDifference(state, (TState)readBack) is { } member
             ? throw new InvalidOperationException($"{Operations.DescribeLoss(state!, member)} If the difference does not matter, "
                 + "override SnapshotComparer.")
-            : written with { Members = ApplicationCode.TryGet(() => new MemberUsage(readBack).ToHashes()) };
+            : written with { Members = ApplicationCode.TryGet(() => new MemberUsage(readBack).ToHashes(maxBytes: int.MaxValue)) };
     }
 
     /// <summary>
@@ -108,8 +108,12 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
     {
         if (actor.SnapshotComparer is { } comparer)
             return comparer.Equals(state, other) ? null : "what SnapshotComparer compares";
-        return ObjectComparison.FindDifference(state, other,
-            code.ChangesInPlace ? ObjectComparison.Scope.MutableState : ObjectComparison.Scope.State);
+
+        // Records often share lists that nobody changes.
+        var scope = code.ChangesInPlace ? ObjectComparison.Scope.MutableState
+            : actor.MayChangeStateInPlace ? ObjectComparison.Scope.StateWithSetters
+            : ObjectComparison.Scope.State;
+        return ObjectComparison.FindDifference(state, other, scope);
     }
 
     /// <summary>Whether serialization alone turns the replayed state into the stored one.</summary>
