@@ -1,3 +1,4 @@
+using Akka.Consensus.Checkers.Transactions;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
@@ -5,8 +6,8 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
-/// <summary>The shell and the application's code around an <see cref="EntityCore{TState}"/>. It takes part only in transactions.</summary>
-internal sealed class Entity(RoleHost host, Prng random, int interference, RequestCores cores)
+/// <summary>The shell and the application's code around an <see cref="EntityCore{TState}"/>.</summary>
+internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, RequestCores cores)
     : Resource(host, random), IEntityCode<WriteHistory>
 {
     // A checkpoint has only the name of its state, which grows throughout a run.
@@ -16,7 +17,13 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
 
     public override IReadOnlyList<(string Key, TransactionId Writer)> Writes => _entity.State.Items;
 
-    public bool MayInterfere => interference > 0;
+    public bool MayInterfere => plan.Interference > 0;
+
+    /// <summary>Those of the latest instance.</summary>
+    public EntityCommands Commands { get; private set; } = null!;
+
+    /// <summary>The commands that have run in all instances, by their ids.</summary>
+    public Dictionary<string, TransactionCall> CommandHistory { get; } = [];
 
     public Func<object> ReaderOf(Operation operation, object? read = null) => () => Access.Of(operation);
 
@@ -24,7 +31,7 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
 
     public (Operation Written, string? Refusal) Write(object operation) => (((Access)operation).ToOperation(), null);
 
-    public ITrial<WriteHistory> BeginTrial(WriteHistory state) => new Trial(this, state, interference);
+    public ITrial<WriteHistory> BeginTrial(WriteHistory state) => new Trial(this, state, plan.Interference);
 
     public WriteHistory Commit(WriteHistory state, object operation, TransactionId? id) => state.Write(id!.Value, (Access)operation);
 
@@ -35,15 +42,32 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
         return core.CreateCheckpoint() with { State = new Operation(1, name, Value.Of("")) };
     }
 
+    public override void Stepped(RoleHost role)
+    {
+        if (role == Host)
+            Commands.Continue();
+    }
+
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
+    {
+        if (role == Host && outcome is EntityCommands.Stored stored)
+            Commands.OnStored(stored);
+        base.OnOutcome(role, outcome);
+    }
+
     protected override void Recover(ParticipantRole core)
     {
         _entity = cores.NewEntity(core, this);
+        Commands = new EntityCommands(Host, _entity, cores.NewCommands(core, _entity, plan.CommandTimeout), CommandHistory);
         var events = Host.Disk.Durable.ToList();
         foreach (var stored in events.Skip(events.FindLastIndex(each => each is ParticipantCheckpoint)))
         {
             if (stored is ParticipantCheckpoint kept)
                 _entity.Restore(_saved[kept.State!.Manifest]);
-            _entity.Recover(stored);
+            if (stored is Changed)
+                _entity.Restore(EntityCommands.Apply(_entity.State, stored));
+            else
+                _entity.Recover(stored);
         }
 
         _entity.Start();
@@ -56,7 +80,7 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
 
     protected override void Prepare(TransactionId id, Access access) => Host.Call<ParticipantRole>((core, now, effects) =>
     {
-        var older = FindOlder(core, id, access);
+        var older = Commands.IsWaiting ? Commands.Pending.First().Id : FindOlder(core, id, access)?.Value;
         _obstacle = RequestProbe.KeyWasHeld;
         _entity.Prepare(now, id, access, effects);
         if (_obstacle is { } probe)
@@ -65,7 +89,11 @@ internal sealed class Entity(RoleHost host, Prng random, int interference, Reque
             World.Violate(RequestOracles.OldestFirst, $"{id} passes the older {older} at {Host.Name}");
     });
 
-    protected override void Finish(TransactionId id, Decision decision) => _entity.Written(id);
+    protected override void Finish(TransactionId id, Decision decision)
+    {
+        _entity.Written(id);
+        Commands.Continue();
+    }
 
     private static TransactionId? FindOlder(ParticipantRole core, TransactionId id, Access access) => core.Queue.Claims
         .Where(claim => claim.Branch.Request!.Timestamp < (core.Find(id)?.Request?.Timestamp ?? long.MaxValue))

@@ -86,11 +86,12 @@ internal sealed class RequestOracles(Bank bank) : Observer
     }
 
     /// <summary>Each attempt counts as a transaction, so the check also holds for an id that has expired and commits again.</summary>
-    public void CheckHistory(IEnumerable<Resource> resources)
+    public void CheckHistory(IReadOnlyList<Resource> resources)
     {
         var writers = resources.SelectMany(r => r.Writes, (r, write) => (Key: $"{r.Host.Address.Name}.{write.Key}", write.Writer))
             .ToLookup(write => write.Key, write => write.Writer.Value);
-        if (StrictSerializability.FindAnomalies(Calls.SelectMany(HistoryOf), writers) is [var anomaly, ..])
+        var commands = resources.OfType<Entity>().SelectMany(entity => entity.CommandHistory.Values);
+        if (StrictSerializability.FindAnomalies(Calls.SelectMany(HistoryOf).Concat(commands), writers) is [var anomaly, ..])
             World.Violate(Serializable, anomaly);
     }
 

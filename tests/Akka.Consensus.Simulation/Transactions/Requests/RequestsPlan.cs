@@ -29,6 +29,12 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
 
     public bool HasMoves { get; init; }
 
+    /// <summary>The longest pause between two commands for one entity; 0 for no commands.</summary>
+    public long CommandPause { get; init; }
+
+    /// <summary>Without a limit, a deadlock that involves a command is not hidden by a refusal.</summary>
+    public TimeSpan CommandTimeout { get; init; } = TimeSpan.MaxValue;
+
     public static RequestsPlan Draw(Prng random)
     {
         var (faults, nodes) = (FaultPlan.Draw(random), random.Pick([1, 3, 3]));
@@ -61,7 +67,12 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             HasMoves = random.Percent(50),
             Cancellations = random.Pick([0, 10, 30]),
         };
-        return random.Percent(40) ? plan with { Commit = commit.WithExpiry(random) } : plan;
+        return plan with
+        {
+            Commit = random.Percent(40) ? commit.WithExpiry(random) : commit,
+            CommandPause = random.Pick([0, 0, 100 * Ms, 400 * Ms, 2000 * Ms]),
+            CommandTimeout = random.Pick([TimeSpan.FromMilliseconds(300), commit.Settings.CommandTimeout, TimeSpan.MaxValue]),
+        };
     }
 
     public IEnumerable<string> Describe() =>
@@ -71,6 +82,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             + $"{Databases} are databases{(HasMoves ? ", and the others move" : "")}",
         $"{Repeats} % repeats, {Commit.Reuses} % reused ids, {PlainCommits} % plain commits, {Interference} % of writes interfere",
         $"{Cancellations} % of the calls replace a cancelled one",
+        CommandPause == 0 ? "no commands" : $"a command within each {CommandPause / Ms} ms, which may wait for {CommandTimeout}",
         $"{Commit.Settings.MaxWaitingCalls} may wait; ids stay for {Commit.Settings.IdRetention} "
             + $"in {Commit.Settings.MaxReceiptBytes} bytes; {Commit.Settings.MaxOutcomes} outcomes are remembered",
         Commit.DescribeExpiry(),

@@ -48,6 +48,8 @@ internal sealed class RequestsRun
         _shop.Resources.ForEach(resource => Repeat(4 * Schedule.Second,
             () => resource.Host.Call<ParticipantRole>((core, _, effects) => effects.Persist(resource.CheckpointOf(core)))));
         Repeat(4 * Schedule.Second, ReportFalseFault);
+        foreach (var entity in _shop.Resources.OfType<Entity>().Where(_ => _plan.CommandPause > 0))
+            Repeat(_plan.CommandPause, () => SubmitCommand(entity));
         if (_plan.HasMoves && _plan.Databases < Commit.Participants)
         {
             var moves = new ParticipantMoves(_shop.Bank, Random)
@@ -69,9 +71,11 @@ internal sealed class RequestsRun
         }
 
         var healedAt = World.Schedule.Now;
-        Await(() => _shop.Pending.Where(call => call.Start <= healedAt).Select(call => $"{call} has not returned under load"));
+        Await(() => _shop.Pending.Where(call => call.Start <= healedAt).Select(call => $"{call} has not returned under load")
+            .Concat(WaitingCommands(healedAt)));
         _isClosed = true;
-        Await(() => _shop.Pending.Select(call => $"{call} has not returned").Concat(_shop.Resources.SelectMany(r => Remains(r.Host))));
+        Await(() => _shop.Pending.Select(call => $"{call} has not returned").Concat(_shop.Resources.SelectMany(r => Remains(r.Host)))
+            .Concat(WaitingCommands(long.MaxValue)));
         expiry.AwaitSmallEntities();
         _shop.Oracles.CheckHistory(_shop.Resources);
     }
@@ -80,6 +84,16 @@ internal sealed class RequestsRun
         : core.Branches.Concat(core.Queue.Claims.Select(claim => claim.Branch))
             .Select(branch => $"{host.Name} is {branch.State} in {branch.Transaction.Id}")
             .Concat(AllKeys.Where(key => core.Keys.HolderOf($"{key}") is not null).Select(key => $"{host.Name} holds {key}"));
+
+    private IEnumerable<string> WaitingCommands(long begunUntil) => _shop.Resources.OfType<Entity>()
+        .SelectMany(entity => entity.Commands.Pending).Where(command => command.Start <= begunUntil)
+        .Select(command => $"the command {command.Id} has not run");
+
+    private void SubmitCommand(Entity entity)
+    {
+        if (entity.Host.Core is not null && entity.Commands.Pending.Count() < MaxPending)
+            entity.Commands.Submit(new($"command-{_shop.NextNumber()}", NewAccess(), World.Schedule.Now));
+    }
 
     private void Await(Func<IEnumerable<string>> missing)
     {

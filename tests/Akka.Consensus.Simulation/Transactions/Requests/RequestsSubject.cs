@@ -20,6 +20,8 @@ internal enum RequestProbe
     WaitedInADatabase,
     Wounded,
     LateMessageWasSealed,
+    CommandWaited,
+    CommandWasRefused,
 }
 
 /// <summary><c>ExecuteAsync</c>. The bank's checkers run too, but their mutants are in <see cref="TransactionsSubject"/>.</summary>

@@ -23,7 +23,7 @@ internal abstract class Resource(RoleHost host, Prng random) : Observer
             Recover((ParticipantRole)role.Core!);
     }
 
-    public sealed override void OnOutcome(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (role == host && outcome is PrepareBranch prepare)
             Prepare(prepare.Transaction.Id, Access.Of(prepare.Operation));

@@ -19,7 +19,7 @@ internal sealed class Shop
             var isEntity = index >= plan.Databases;
             var host = Bank.Group.Add(commit.AreShared ? world.Nodes[index % commit.Nodes] : world.AddNode(name),
                 new RoleAddress(Role.Participant, name), () => cores.NewParticipant(name, commit.Settings, isEntity), _ => { });
-            Resources.Add(isEntity ? new Entity(host, Random, plan.Interference, cores) : new Database(host, Random, commit.WorkMax));
+            Resources.Add(isEntity ? new Entity(host, Random, plan, cores) : new Database(host, Random, commit.WorkMax));
             Bank.Group.Observers.AddFacts(Resources[^1]);
         }
 
