@@ -93,6 +93,41 @@ public sealed class WaitingSpec
         Assert.Null(former.Find(queued.Id));
     }
 
+    [Theory]
+    [MemberData(nameof(Protocols))]
+    public void Commands_and_transactions_should_take_turns_when_both_exceed_the_capacity(CommitProtocol protocol)
+    {
+        var shop = Open(protocol, new CommitSettings());
+        var entity = (Entity)shop.Resources[0];
+        entity.Host.Disk.EachWriteTakes = 30 * Schedule.Millisecond;
+
+        for (var i = 0; i < 60; i++)
+        {
+            Write(shop, "p1", "p2");
+            entity.Commands.Submit(new($"command-{i}", new Access("B"), Start: 0));
+        }
+
+        Assert.Matches("^(AB+){5,}A?$", string.Concat(entity.Writes.Select(write => write.Key)));
+    }
+
+    [Fact]
+    public void An_attempt_behind_commands_should_wound_a_younger_transaction_on_other_keys()
+    {
+        var role = new ParticipantRole("p1", new CommitSettings(), isOneJournal: true);
+        var (voter, effects) = (new RoleAddress(Role.Coordinator, "n1"), new Effects());
+        var younger = new Transaction(new TransactionId("t1"), 1, CommitProtocol.TwoPhase, voter.Node, ["p1", "p2"], [], 1);
+        var older = younger with { Id = new TransactionId("t2"), Serial = 2 };
+        role.Receive(default, voter, new Prepare(younger, Operation.None, new RequestTag(1, 0, 0, true) { Timestamp = 9 }), effects);
+        role.Answer(default, younger.Id, Vote.Yes, reason: null, effects);
+        role.PauseVotes();
+        role.Receive(default, voter, new Prepare(older, Operation.None, new RequestTag(2, 0, 0, true)), effects);
+        effects.Clear();
+
+        role.Receive(default, default, new WoundsDue(), effects);
+
+        Assert.Equal([new Wound(younger)], effects.Items.Select(effect => effect.Message));
+    }
+
     private static Shop Open(CommitProtocol protocol, CommitSettings settings)
     {
         var plan = TransactionsPlan.None with { Protocol = protocol, Participants = 2, Settings = settings };

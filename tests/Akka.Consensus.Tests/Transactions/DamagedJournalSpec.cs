@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Xunit;
@@ -8,11 +7,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>A journal that has lost events, or has those of another participant.</summary>
-public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node), IDisposable
+public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
 {
-    // Health lists only three participants, and the tests share a node.
-    public void Dispose() => Array.ForEach([Id, $"{Id}\nvote", $"{Id}\nowner"], ParticipantProblems.Of(System).ResolveEntity);
-
     [Fact]
     public async Task A_gap_should_be_reported()
     {

@@ -8,7 +8,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>Drives one transactional actor, and its stores.</summary>
-public abstract class EntitySpec(TransactionNode node) : IClassFixture<TransactionNode>
+public abstract class EntitySpec(TransactionNode node) : IClassFixture<TransactionNode>, IDisposable
 {
     private protected static readonly Rules<long> Sum = new(0, (sum, move) => sum + move.Amount, sum => sum);
     private protected static readonly Rules<long> Converted = Sum with { Former = (sum, former) => sum + ((PayIn)former).Amount };
@@ -23,6 +23,13 @@ public abstract class EntitySpec(TransactionNode node) : IClassFixture<Transacti
 
     private protected string? Problem =>
         ParticipantProblems.Of(System).Degrading.FirstOrDefault(p => p.Contains(Id, StringComparison.Ordinal));
+
+    // Health lists only three participants, and the tests of a class share a node.
+    public void Dispose()
+    {
+        Array.ForEach([Id, $"{Id}\nvote", $"{Id}\nowner", $"{Id}\nsnapshot"], ParticipantProblems.Of(System).ResolveEntity);
+        GC.SuppressFinalize(this);
+    }
 
     private protected async Task StartAsync<T>(Rules<T> rules)
     {

@@ -183,7 +183,10 @@ public sealed partial class EntityStateSpec(TransactionNode node) : EntitySpec(n
         for (var i = 0; i < 25; i++)
             await ChangeAsync(1);
 
-        await AssertHealthyAsync(rules, 25);
+        await StartAsync(rules);
+        await ChangeAsync(1);
+        Assert.Equal(26, await BalanceAsync());
+        Assert.Matches("without a snapshot", Problem);
     }
 
     /// <summary>Its JSON is the same for every sum.</summary>

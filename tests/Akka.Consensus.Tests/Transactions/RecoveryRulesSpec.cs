@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Akka.Persistence;
@@ -9,7 +8,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>What an entity may do with a state that its recovery has not found or read in full.</summary>
-public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node), IDisposable
+public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
 {
     private static readonly Rules<Points> Later =
         new(new(0, 0), (state, move) => state with { Bonus = state.Bonus + move.Amount }, state => state.Amount + state.Bonus);
@@ -17,9 +16,6 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node), 
     private static readonly Rules<Credit> Earlier = new(new(0), (state, move) => new(state.Amount + move.Amount), state => state.Amount);
 
     private long NewestSnapshot => Node.Execute($"SELECT max(sequence_number) FROM snapshot WHERE persistence_id = '{Id}'") as long? ?? 0;
-
-    // Health lists only three participants, and the tests share a node.
-    public void Dispose() => Array.ForEach([Id, $"{Id}\nsnapshot"], ParticipantProblems.Of(System).ResolveEntity);
 
     [Fact]
     public async Task A_release_that_reads_a_snapshot_in_part_should_report_that_and_keep_the_snapshot()
@@ -106,6 +102,17 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node), 
         await FillSnapshotAsync();
 
         await AssertHealthyAsync(OrdersWith(changesInPlace: false), 10);
+    }
+
+    [Fact]
+    public async Task A_shared_object_with_a_setter_should_prevent_a_snapshot_before_its_first_change()
+    {
+        var shared = new Settable();
+        await StartAsync(new Rules<Settable[]>([shared, shared], (state, _) => state, state => state[1].Amount));
+
+        await ChangeRepeatedlyAsync(21);
+
+        Assert.Matches("identity of an object", Problem);
     }
 
     [Fact]
@@ -209,6 +216,12 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node), 
     private sealed record Order(List<long> Amounts);
 
     private sealed record Orders(ImmutableList<Order> All, Order? Last);
+
+    [Newtonsoft.Json.JsonObject(IsReference = false)]
+    private sealed class Settable
+    {
+        public long Amount { get; set; }
+    }
 
     private sealed class NewCounter(string id) : ConvertedCounter(id)
     {
