@@ -167,19 +167,93 @@ public sealed class CommandSpec : EntitySpec
     }
 
     [Fact]
-    public async Task An_overlooked_Persist_should_be_reported_and_not_be_lost_in_a_snapshot()
+    public async Task A_handler_that_has_waited_should_stash_its_message_and_not_itself()
+    {
+        var decide = await PrepareAsync("a", 100);
+        var runs = 0;
+        var reply = RunAsync((counter, context) => counter.Command(_ =>
+        {
+            if (runs++ > 0)
+            {
+                counter.Reply("the handler");
+                return;
+            }
+
+            counter.Stash.Stash();
+            context.Become(message =>
+            {
+                counter.Reply(message);
+                return true;
+            });
+            counter.Stash.UnstashAll();
+        }));
+
+        await decide(Vote.Yes);
+
+        Assert.IsType<Action<ConvertedCounter, IActorContext>>(await reply);
+    }
+
+    [Fact]
+    public async Task A_command_of_a_callback_should_run_before_a_waiting_request_to_stop()
+    {
+        _ = RunAsync((counter, context) =>
+        {
+            context.Self.Tell("stop");
+            counter.Change(10, counter.Next);
+            counter.Next();
+        });
+
+        await Actor.WatchAsync().WaitAsync(Patience);
+
+        await AssertHealthyAsync(Converted, 12);
+    }
+
+    [Fact]
+    public async Task An_event_that_cannot_be_serialized_should_leave_no_gap()
     {
         await (await PrepareAsync("a", 100))(Vote.Yes);
-        await NextAsync();
+
+        _ = RunAsync((counter, _) => counter.Command(turn =>
+        {
+            turn.Persist(new Fragile(writes: 0), _ => { });
+            turn.Persist(new PayIn("", 10), _ => { });
+        }));
+
+        Assert.Equal(101, await NextAsync());
+    }
+
+    [Fact]
+    public async Task A_rejection_by_the_journal_should_stop_the_actor_whatever_it_overrides()
+    {
+        _ = RunAsync((counter, _) => counter.Command(turn => turn.Persist(new Fragile(writes: 1), _ => { })));
+
+        await Actor.WatchAsync().WaitAsync(Patience);
+
+        await AssertHealthyAsync(Converted, 0);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task An_overlooked_Persist_should_be_reported_and_not_be_lost_in_a_snapshot(int earlier)
+    {
+        await (await PrepareAsync("a", 100))(Vote.Yes);
+        if (earlier > 0)
+            await NextAsync();
 
         await RunAsync((counter, _) => counter.Persist(new PayIn("", 1000), counter.Reply));
         await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => NextAsync()));
 
         Assert.Matches("with turn.Persist", Problem);
-        await AssertHealthyAsync(Converted, 1121);
+        await AssertHealthyAsync(Converted, 1120 + earlier);
     }
 
     private Task<long> NextAsync() => Actor.Ask<long>("next", Patience);
 
     private Task<object> RunAsync(Action<ConvertedCounter, IActorContext> action) => Actor.Ask<object>(action, Patience);
+
+    private sealed class Fragile(int writes)
+    {
+        public int Value => writes-- > 0 ? 0 : throw new InvalidOperationException("It cannot be serialized.");
+    }
 }

@@ -38,9 +38,13 @@ internal class ConvertedCounter(string id) : TransactionalActor<long>(0)
 
     protected override object ResultOf(long state, object operation) => state;
 
-    protected override long ApplyFormerEvent(long state, object formerEvent) => checked(state + ((PayIn)formerEvent).Amount);
+    protected override long ApplyFormerEvent(long state, object formerEvent) =>
+        formerEvent is PayIn paid ? checked(state + paid.Amount) : state;
 
     protected override long RestoreFormerSnapshot(object snapshot) => ((PayIn)snapshot).Amount;
+
+    // An override that only reports, as is usual in a persistent actor.
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => _others.Add(cause);
 
     protected override void OnMessage(object message)
     {

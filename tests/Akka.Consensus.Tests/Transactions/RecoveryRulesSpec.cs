@@ -66,11 +66,26 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         for (var i = 0; i < 12; i++)
             Assert.Equal(AbortKind.Failed, Assert.IsType<Aborted>(await Node.CommitAsync((Actor, new Move("b", -100)))).Kind);
         await RestartAsync<ConvertedCounter>();
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) => counter.SaveSnapshot(new PayIn("", counter.Value))));
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) => counter.DeleteMessages(long.MaxValue)));
         await Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>("next", Patience));
         Assert.Matches("accept-missing-events", Problem);
         await StoreSnapshotAsync(2, CheckpointOf(0));
         await AssertHealthyAsync(Converted, 7);
         Assert.Equal("done", await ChangeAsync(1));
+    }
+
+    [Fact]
+    public async Task A_number_that_the_former_class_has_skipped_after_its_snapshot_should_stop_nothing()
+    {
+        await StoreAsync(new PayIn("", 100), new PayIn("", 0), new PayIn("", 1));
+        await StoreSnapshotAsync(1, new PayIn("", 100));
+        Node.Execute($"DELETE FROM journal WHERE persistence_id = '{Id}' AND sequence_number <= 2");
+
+        await AssertHealthyAsync(Converted, 101);
+        await FillSnapshotAsync();
+
+        await AssertHealthyAsync(Converted, 111);
     }
 
     [Fact]
@@ -138,6 +153,7 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await StoreAsync([.. Enumerable.Repeat(new PayIn("", 1), formerEvents)]);
         await RestartAsync<ConvertedCounter>();
         await Task.WhenAll(Enumerable.Range(0, 15).Select(_ => Actor.Ask<long>("next", Patience)));
+        await RestartAsync<ConvertedCounter>();
         Assert.Equal(0, NewestSnapshot);
 
         Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) => counter.SaveSnapshot(new PayIn("", counter.Value))));

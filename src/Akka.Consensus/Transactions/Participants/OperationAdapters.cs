@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
@@ -8,9 +9,11 @@ namespace Akka.Consensus.Transactions;
 /// Reports event adapters that are bound to an entity's operations. The journal never calls them, because an operation is a part of an
 /// event. Calling them in a replay would apply another operation than the one that the entity has voted on.
 /// </summary>
-internal sealed class OperationAdapters(Eventsourced actor, PersistenceExtension persistence, ParticipantProblems problems)
+internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem system, PersistenceExtension persistence,
+    ParticipantProblems problems)
 {
     private EventAdapters? _adapters;
+    private string? _journalSerializer;
 
     /// <summary>Null unless an adapter would have converted a replayed operation.</summary>
     public string? Problem { get; private set; }
@@ -27,8 +30,26 @@ internal sealed class OperationAdapters(Eventsourced actor, PersistenceExtension
             Problem = ignored;
     }
 
-    /// <summary>Whether the journal stores an event of the application with tags.</summary>
-    public bool HasTags(object row) => ApplicationCode.TryGet(() => AdapterOf(row).ToJournal(row)) is Tagged;
+    /// <summary>
+    /// Serializes an event of the application as the journal will. A rejection by the journal would stop the actor, and leave a gap before
+    /// its next event.
+    /// </summary>
+    /// <returns>Whether the event gets tags.</returns>
+    public bool Rehearse(object row)
+    {
+        var adapted = AdapterOf(row).ToJournal(row);
+        var payload = adapted is Tagged tagged ? tagged.Payload : adapted;
+        var serializer = system.Serialization.FindSerializerFor(payload, _journalSerializer ??= FindJournalSerializer());
+        Akka.Serialization.Serialization.WithTransport(system, () => serializer.ToBinary(payload));
+        return adapted is Tagged;
+    }
+
+    private string FindJournalSerializer()
+    {
+        var config = system.Settings.Config;
+        var plugin = actor.JournalPluginId is [_, ..] own ? own : config.GetString("akka.persistence.journal.plugin");
+        return config.GetString($"{plugin}.serializer") ?? "";
+    }
 
     private IEventAdapter AdapterOf(object value) => (_adapters ??= persistence.AdaptersFor(actor.JournalPluginId)).Get(value.GetType());
 

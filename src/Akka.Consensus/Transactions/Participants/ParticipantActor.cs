@@ -198,6 +198,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         if (IsRecovering)
             return OwnRecovery.Intercept(message) is not { } passed || base.AroundReceive(receive, passed);
+        if (message is WriteMessageRejected rejected && OwnJournal.Awaits(rejected.Persistent.Payload))
+            Context.Stop(Self); // an override of OnPersistRejected need not call its base
 
         // Become replaces OnCommand, and transactions must continue in each behavior.
         return base.AroundReceive(command =>

@@ -8,6 +8,7 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     ParticipantChecks checks)
 {
     private readonly WriteOrder<Action> _writes = new(static action => action());
+    private readonly Queue<object> _rows = new();
     private int _holding;
     private bool _isStashing;
 
@@ -20,6 +21,9 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// <summary>Whether messages wait for a write of <see cref="Store"/>.</summary>
     public bool IsHoldingMessages => _holding > 0;
 
+    /// <summary>Whether this is the oldest row that is being written, and not one of the application's Persist.</summary>
+    public bool Awaits(object row) => _rows.TryPeek(out var oldest) && ReferenceEquals(oldest, row);
+
     /// <summary>Runs an action when everything stored before is durable.</summary>
     public void WhenDurable(Action then) => _writes.Run(then);
 
@@ -30,7 +34,7 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     public void Store(object row, Action? done, bool holdsMessages = false)
     {
         recovery.Stored(isOfCommand: false);
-        var written = Begin(done);
+        var written = Begin(row, done);
         if (!holdsMessages || (IsInCallback && !_isStashing))
         {
             actor.PersistAsync(row, _ => written());
@@ -49,7 +53,7 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     public void StoreCommandEvents(List<object> rows, Action<object> done)
     {
         recovery.Stored(isOfCommand: true);
-        var (written, next) = (rows.ConvertAll(row => Begin(() => done(row))), 0);
+        var (written, next) = (rows.ConvertAll(row => Begin(row, () => done(row))), 0);
         actor.PersistAll(rows, _ => RunWhileStashing(written[next++]));
     }
 
@@ -66,14 +70,16 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
         }
     }
 
-    private Action Begin(Action? done)
+    private Action Begin(object row, Action? done)
     {
+        _rows.Enqueue(row);
         snapshots.Stored();
         _writes.Begin();
         return lease?.Guard(End) ?? End;
 
         void End()
         {
+            _rows.Dequeue();
             checks.Succeeded(isWrite: true);
             try
             {

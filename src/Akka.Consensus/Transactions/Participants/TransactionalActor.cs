@@ -40,7 +40,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     protected TransactionalActor(TState initial)
         : base(isOneJournal: true)
     {
-        var adapters = new OperationAdapters(this, Extension, Problems);
+        var adapters = new OperationAdapters(this, (ExtendedActorSystem)Context.System, Extension, Problems);
         var code = new EntityCode<TState>(this, Wiring, Checks, adapters);
         var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _core = new EntityCore<TState>(Role, code, initial);
@@ -223,6 +223,24 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _commands.Submit(handler, refusal);
     }
 
+    /// <summary>Akka's method, which fails while the state lacks stored data. A later recovery could take it for complete.</summary>
+    public new void SaveSnapshot(object snapshot)
+    {
+        if (OwnRecovery.UnreadData is { } problem)
+            Self.Tell(new SaveSnapshotFailure(new(SnapshotterId, LastSequenceNr, DateTime.UtcNow), new InvalidOperationException(problem)));
+        else
+            base.SaveSnapshot(snapshot);
+    }
+
+    /// <summary>Akka's method, which fails while the state lacks stored data. A repair needs the events.</summary>
+    public new void DeleteMessages(long toSequenceNr)
+    {
+        if (OwnRecovery.UnreadData is { } problem)
+            Self.Tell(new DeleteMessagesFailure(new InvalidOperationException(problem), toSequenceNr));
+        else
+            base.DeleteMessages(toSequenceNr);
+    }
+
     /// <inheritdoc/>
     public override void AroundPreRestart(Exception cause, object message)
     {
@@ -234,10 +252,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     public override void AroundPostStop()
     {
         _commands.Abandon();
-        if (OwnJournal.IsHoldingMessages && !Checks.HasFailed)
+        if ((OwnJournal.IsHoldingMessages || _commands.IsWaiting) && !Checks.HasFailed)
         {
-            Problems.Report($"{GetType().Name} was stopped during a write, which can skip {nameof(OnCommitted)}. A PoisonPill does not "
-                + "wait for writes. Stop the actor with a message of your own, and set that as the HandOffStopMessage.", degrades: false);
+            Problems.Report($"{GetType().Name} was stopped before a command or {nameof(OnCommitted)} could run. A PoisonPill waits for "
+                + "neither. Stop the actor with a message of your own, and set that as the HandOffStopMessage.", degrades: false);
         }
 
         base.AroundPostStop();
@@ -252,9 +270,12 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        message = CommandQueue<TState>.Unwrap(message);
         var before = LastSequenceNr;
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
-        var isHandled = _commands.Takes(message) && !IsRecovering ? PassToCommands(message) : base.AroundReceive(receive, message);
+        var isHandled = _commands.Takes(message) && !IsRecovering
+            ? PassToCommands(message)
+            : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
         if (message is WriteMessageSuccess written && LastSequenceNr > before)
             _ownEvents.CheckWritten(written.Persistent.Payload, State);
         _commands.AnnounceTurn();

@@ -39,6 +39,7 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, EntityCode<
             checks.CommandEventWritten();
             RunOpen(stored, (TEvent)row);
         });
+        checks.FindOverlookedPersist(core.State);
     }
 
     private void RunOpen<T>(Action<T> action, T argument)

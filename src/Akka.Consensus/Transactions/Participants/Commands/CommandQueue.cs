@@ -17,10 +17,19 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
 {
     private const string HasStopped = "The actor stopped while the command was waiting for a transaction. Send it again.";
 
-    // The youngest is on top.
-    private Stack<Envelope>? _held;
+    // A command of a hook or a callback goes before the messages, one of which may stop the actor.
+    private readonly List<Envelope> _commands = [];
+    private List<Envelope> _messages = [];
     private IStash? _stash;
     private bool _isTurnAnnounced;
+
+    /// <summary>The message that the application is handling, or has last handled.</summary>
+    public object? CurrentMessage { get; set; }
+
+    public bool IsWaiting => scheduler.IsWaiting;
+
+    /// <summary>A handler that calls Stash means its message, which must return to the actor's present behavior.</summary>
+    public static object Unwrap(object message) => message is WaitingCommand { HasRun: true, Message: { } stashed } ? stashed : message;
 
     public void Submit(Action<ICommandTurn> handler, Func<string, object>? refusal)
     {
@@ -35,7 +44,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
         else
         {
             scheduler.Wait(Clock.Now);
-            Hold(new WaitingCommand(this, handler, refusal));
+            _commands.Add(WithSender(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage)));
             AnnounceTurn();
         }
     }
@@ -52,7 +61,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
                 _isTurnAnnounced = false;
                 if (scheduler.TryBeginTurn(Clock.Now))
                 {
-                    Hold(new TurnEnded());
+                    _messages.Add(WithSender(new TurnEnded()));
                     Release();
                 }
 
@@ -61,9 +70,10 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
                 Refuse(context.Sender, command.Refusal, HasStopped);
                 break;
             case var _ when scheduler.IsWaiting:
-                Hold(message);
+                _messages.Add(WithSender(message));
                 break;
             case WaitingCommand command:
+                (command.HasRun, CurrentMessage) = (true, command.Message);
                 Submit(command.Handler, command.Refusal);
                 break;
             case TurnEnded:
@@ -84,29 +94,31 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
     /// <summary>Before a stop or a restart. Akka passes the other messages on, to the dead letters or to the next instance.</summary>
     public void Abandon()
     {
-        if (_held is null)
+        if (!scheduler.IsWaiting)
             return;
-        var isCommand = _held.Reverse().ToLookup(envelope => envelope.Message is WaitingCommand);
-        _held = new(isCommand[false]);
+        var isCommand = _commands.Concat(_messages).ToLookup(envelope => envelope.Message is WaitingCommand);
+        _commands.Clear();
+        _messages = [.. isCommand[false]];
         Release();
         foreach (var envelope in isCommand[true])
             checks.RunHook("A refusal", () => Refuse(envelope.Sender, ((WaitingCommand)envelope.Message).Refusal, HasStopped));
     }
 
-    private void Hold(object message) => (_held ??= []).Push(new Envelope(message, context.Sender ?? context.System.DeadLetters));
+    private Envelope WithSender(object message) => new(message, context.Sender ?? context.System.DeadLetters);
 
     private void Release()
     {
         _stash ??= CreateStash();
 
         // One by one, because Prepend merges equal messages of one sender.
-        foreach (var envelope in _held!)
+        foreach (var envelope in _commands.Concat(_messages).Reverse())
         {
             _stash.Prepend([envelope]);
             _stash.UnstashAll();
         }
 
-        _held = null;
+        _commands.Clear();
+        _messages = [];
     }
 
     /// <summary>Only a stash that has passed the actor's property puts its messages before those that Akka holds during a write.</summary>
@@ -131,5 +143,9 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
 
     private sealed record TurnEnded : Signal;
 
-    private sealed record WaitingCommand(CommandQueue<TState> Owner, Action<ICommandTurn> Handler, Func<string, object>? Refusal) : Signal;
+    private sealed record WaitingCommand(CommandQueue<TState> Owner, Action<ICommandTurn> Handler, Func<string, object>? Refusal,
+        object? Message) : Signal
+    {
+        public bool HasRun { get; set; }
+    }
 }

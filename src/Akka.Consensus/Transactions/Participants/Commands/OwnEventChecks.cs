@@ -8,10 +8,10 @@ namespace Akka.Consensus.Transactions;
 internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityCode<TState> code, OperationAdapters adapters,
     ParticipantRecovery recovery, ParticipantChecks checks)
 {
-    private HashSet<Type>? _persistedTypes;
+    // For each type of Persist, its first event; null once that has been examined.
+    private Dictionary<Type, object?>? _persisted;
     private long _lastOfCommand;
-    private bool _hasCheckedTags;
-    private bool _hasWarned;
+    private bool _hasWarnedOfTags;
 
     private string Class => actor.GetType().Name;
 
@@ -20,11 +20,10 @@ internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityC
         ArgumentNullException.ThrowIfNull(newEvent);
         if (!actor.AppliesFormerEvents)
             throw new InvalidOperationException($"{Class} must override ApplyFormerEvent, which applies the events of its commands.");
-        if (_hasCheckedTags || !recovery.HasTransactions)
-            return;
-        _hasCheckedTags = true;
-        if (actor.EventTags.Count == 0 && adapters.HasTags(newEvent))
+        var hasTags = adapters.Rehearse(newEvent);
+        if (hasTags && !_hasWarnedOfTags && recovery.HasTransactions && actor.EventTags.Count == 0)
         {
+            _hasWarnedOfTags = true;
             checks.Problems.Report($"{Class} tags the events of its commands, but not those of its transactions, so a query by tag misses "
                 + "them. Override EventTags, and read them with CommittedOperations.", degrades: false);
         }
@@ -36,14 +35,24 @@ internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityC
     public void CheckWritten(object row, TState state)
     {
         var stored = row is Tagged tagged ? tagged.Payload : row;
-        if (stored is Core.IEvent || actor.LastSequenceNr == _lastOfCommand)
-            return;
-        if (!_hasWarned)
+        if (stored is not Core.IEvent && actor.LastSequenceNr != _lastOfCommand && (_persisted ??= []).TryAdd(stored.GetType(), stored))
             Warn(stored.GetType());
+        FindOverlookedPersist(state);
+    }
 
-        // Beside commands, a Persist is probably one that the conversion has overlooked. A snapshot would lose its effect.
-        if (_lastOfCommand > 0 && (_persistedTypes ??= []).Add(stored.GetType()) && Changes(state, stored))
+    /// <summary>
+    /// Beside commands, a Persist is probably one that the conversion has overlooked, and a snapshot would lose its effect. Other actors
+    /// expect calls of ApplyFormerEvent only in a recovery.
+    /// </summary>
+    public void FindOverlookedPersist(TState state)
+    {
+        if (_persisted is null || (!recovery.HasCommands && actor.SupportsFormerClass))
+            return;
+        foreach (var stored in _persisted.Values.OfType<object>().ToList())
         {
+            _persisted[stored.GetType()] = null;
+            if (!Changes(state, stored))
+                continue;
             var problem = $"It has stored a {stored.GetType().Name} with Akka's Persist, so its state lacks that event until it restarts. "
                 + "Store the event in RunCommand, with turn.Persist.";
             recovery.Restrict(RecoveryResult.PartlyRead(problem));
@@ -53,7 +62,6 @@ internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityC
 
     private void Warn(Type type)
     {
-        _hasWarned = true;
         checks.Problems.Report($"{Class} calls Persist, which does not change its state. Recovery passes such events to "
             + "ApplyFormerEvent, which must return the state unchanged. To change it, call RunCommand or TryChange.", degrades: false);
         if (!actor.AppliesFormerEvents)

@@ -73,7 +73,7 @@ internal sealed class CheckpointWriter
     public bool Handle(object message)
     {
         // Until a conversion ends, the application's handlers take and delete the snapshots, as its former class did.
-        if (_recovery.HasCommands && _recovery.IsConverting)
+        if (_recovery.IsConverting)
             return false;
         switch (message)
         {
@@ -84,14 +84,14 @@ internal sealed class CheckpointWriter
                 _checks.SnapshotSaved();
                 return true;
             case SaveSnapshotSuccess saved:
-                Repair(isNewestLost: saved.Metadata.SequenceNr == Plan.Durable);
+                Plan.Demand(isNewestLost: saved.Metadata.SequenceNr == Plan.Durable);
                 return true;
             case SaveSnapshotFailure failure:
                 _log.Warning("{0} could not store a snapshot, and keeps its events: {1}", _actor.PersistenceId, failure.Cause.Message);
                 if (failure.Metadata.SequenceNr == _saving)
                     Fail(failure.Cause.Message);
                 else
-                    Repair(isNewestLost: failure.Metadata.SequenceNr == Plan.Durable); // Akka deletes the snapshot of that number
+                    Plan.Demand(isNewestLost: failure.Metadata.SequenceNr == Plan.Durable); // Akka deletes the snapshot of that number
                 return true;
             case DeleteMessagesSuccess deleted when deleted.ToSequenceNr == _deleting:
                 _deleting = null;
@@ -106,10 +106,10 @@ internal sealed class CheckpointWriter
                 return true;
             case DeleteSnapshotsSuccess deleted:
                 if (Plan.Durable > 0 && deleted.Criteria.MaxSequenceNr >= Plan.Durable)
-                    Repair(isNewestLost: true);
+                    Plan.Demand(isNewestLost: true);
                 return true;
             case DeleteSnapshotSuccess deleted when deleted.Metadata.SequenceNr == Plan.Durable:
-                Repair(isNewestLost: true);
+                Plan.Demand(isNewestLost: true);
                 return false;
             case DeleteSnapshotsFailure failure:
                 WarnOfRetry("snapshots", failure.Cause);
@@ -122,21 +122,15 @@ internal sealed class CheckpointWriter
     private void OnApplicationDeleted(long upTo)
     {
         _checks.CheckDeletion();
-        if (upTo <= Plan.Durable || _recovery.IsConverting)
+        if (upTo <= Plan.Durable)
             return;
         _deleted = Math.Max(_deleted, upTo);
         if (_interval is null)
             Fail(NoStore);
-        else if (_recovery.Result is { MayTakeSnapshots: false, Problem: { } problem })
+        else if (_recovery.UnreadData is { } problem)
             Fail(problem);
         else
-            Repair(isNewestLost: false);
-    }
-
-    private void Repair(bool isNewestLost)
-    {
-        if (!_recovery.IsConverting)
-            Plan.Demand(isNewestLost);
+            Plan.Demand(isNewestLost: false);
     }
 
     private void Fail(string cause)

@@ -42,6 +42,9 @@ internal sealed class ParticipantRecovery
         : Entity?.KeepsEvents == true ? _result.And(RecoveryResult.KeepsEvents)
         : _result;
 
+    /// <summary>What the state lacks that a repair can bring back; null if nothing.</summary>
+    public string? UnreadData => _result.MayTakeSnapshots ? null : _result.Problem;
+
     /// <summary>Whether the stores have anything that only a participant can read.</summary>
     public bool HasTransactions { get => field || _replay.HasOwnHistory; private set; }
 
@@ -75,7 +78,7 @@ internal sealed class ParticipantRecovery
 
     public void Restore(SnapshotOffer offer)
     {
-        _replay.Restored(offer.Metadata.SequenceNr, isOwn: offer.Snapshot is ParticipantCheckpoint, _search.FoundNoEvents);
+        _replay.Restored(offer.Metadata.SequenceNr, isOwn: offer.Snapshot is ParticipantCheckpoint);
         if (offer.Snapshot is ParticipantCheckpoint kept)
         {
             State?.Restore(kept);
@@ -142,7 +145,8 @@ internal sealed class ParticipantRecovery
     private RecoveryResult JudgeLoss()
     {
         var lacksState = Entity is not null && _replay.LacksBeginning;
-        if ((lacksState ? "Its first events were deleted, and no snapshot replaces them." : _replay.Loss) is not { } loss)
+        var loss = lacksState ? "Its first events were deleted, and no snapshot replaces them." : _replay.Loss ?? FindPrunedEvents();
+        if (loss is null)
             return RecoveryResult.Sound;
 
         // Any other participant votes on the data of its resource, which has lost nothing.
@@ -155,6 +159,15 @@ internal sealed class ParticipantRecovery
         var problem = $"{loss} It accepts no transaction or change. Set SnapshotPluginId to the store that has its latest snapshot, or "
             + $"restore that or the events from a backup, and restart it. To continue without them, add its persistence id to {AcceptKey}.";
         return lacksState && !HasTransactions ? RecoveryResult.Unusable(problem) : RecoveryResult.Incomplete(problem);
+    }
+
+    /// <summary>A former class may skip a few numbers after its snapshot. A participant that has pruned there had a later one.</summary>
+    private string? FindPrunedEvents()
+    {
+        var mayHavePruned = _search.FoundNoEvents && SnapshotStores.IsChosen(_system.Settings.Config);
+        return mayHavePruned && _replay.FirstGap >= (HasTransactions ? 1 : _settings.ParticipantSnapshotInterval)
+            ? $"Its journal lacks the {_replay.FirstGap} events after the snapshot of its former class."
+            : null;
     }
 
     private RecoveryResult JudgeSetup()

@@ -9,8 +9,7 @@ internal sealed class ReplayCheck(ParticipantRole role)
     public const string FencingRemedy = "Use a journal with a unique key on the sequence number, such as Akka.Persistence.Sql.";
 
     private long _reached;
-    private bool _hasBegun;
-    private bool _followsDeletion;
+    private bool _hasSnapshot;
 
     /// <summary>The events that were replayed, or that the snapshot replaces.</summary>
     public long Count { get; private set; }
@@ -19,7 +18,10 @@ internal sealed class ReplayCheck(ParticipantRole role)
     public bool HasOwnHistory { get; private set; }
 
     /// <summary>Whether the first events are missing, and no snapshot replaces them.</summary>
-    public bool LacksBeginning { get; private set; }
+    public bool LacksBeginning => !_hasSnapshot && FirstGap > 0;
+
+    /// <summary>How many numbers the replay has skipped at its beginning; null until that is known.</summary>
+    public long? FirstGap { get; private set; }
 
     /// <summary>The first sign of later events that are missing; null if there is none.</summary>
     public string? Loss { get; private set; }
@@ -27,11 +29,8 @@ internal sealed class ReplayCheck(ParticipantRole role)
     /// <summary>The first sign of two writers; null if there is none.</summary>
     public string? Duplicate { get; private set; }
 
-    /// <param name="sequenceNr">The snapshot's number.</param>
-    /// <param name="isOwn">Whether a participant has written it.</param>
-    /// <param name="followsDeletion">Whether all events before it are deleted. The deletion may then have gone further.</param>
-    public void Restored(long sequenceNr, bool isOwn, bool followsDeletion) =>
-        (_hasBegun, _followsDeletion, _reached, Count, HasOwnHistory) = (true, followsDeletion, sequenceNr, sequenceNr, isOwn);
+    public void Restored(long sequenceNr, bool isOwn) =>
+        (_hasSnapshot, _reached, Count, HasOwnHistory) = (true, sequenceNr, sequenceNr, isOwn);
 
     /// <param name="sequenceNr">The event's number.</param>
     /// <param name="stored">The event.</param>
@@ -51,10 +50,8 @@ internal sealed class ReplayCheck(ParticipantRole role)
     /// <summary>All events up to this number should have been replayed. Those of a former actor may have harmless gaps.</summary>
     public void Reach(long sequenceNr)
     {
-        var hasGap = sequenceNr > _reached;
-        LacksBeginning |= hasGap && !_hasBegun;
-        if (hasGap && (HasOwnHistory || _followsDeletion))
+        FirstGap ??= sequenceNr - _reached;
+        if (HasOwnHistory && sequenceNr > _reached)
             Loss ??= $"Its journal lacks the events {_reached + 1} to {sequenceNr}, or an event adapter drops them.";
-        (_hasBegun, _followsDeletion) = (true, false);
     }
 }
