@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 
 /// <summary>The entry point of the processes that these tests start. The tests themselves are started by the test runner.</summary>
@@ -31,6 +33,12 @@ public static class Program
         if (arguments is [Docs.LaptopSpec.Command, .. var options])
         {
             await Manual.Laptop.RunAsync(options);
+            return 0;
+        }
+
+        if (arguments is [Docs.InventoryNode.Command, var node])
+        {
+            await JsonSerializer.Deserialize<Docs.InventoryNode>(node)!.RunAsync();
             return 0;
         }
 
