@@ -11,7 +11,8 @@ if (args is [Member.Command, var setup])
 }
 
 var systems = Choice("--systems", "What to measure.", [.. Member.Systems.Keys]);
-var rows = Choice("--rows", "Callers/accounts.", [.. Load.Rows.Keys]);
+var rows = Choice("--rows", "Callers/accounts. 'mixed' has nine commands for each transfer.",
+    [.. Load.Rows.Keys.Where(row => Load.Rows[row].HasTransfers)]);
 var warmUp = Positive("--warm-up", "Seconds of load before the first row.", 54);
 var length = Positive("--length", "Seconds that each row is measured in a round.", 4);
 var rounds = Positive("--rounds", "How often the systems take turns.", 5);
@@ -36,13 +37,29 @@ root.SetAction(async (parsed, stop) =>
     {
         foreach (var deployment in deployments)
             await deployment.StartAsync(parsed.GetRequiredValue(hocon), parsed.GetRequiredValue(npgsql));
-        return await comparison.RunAsync(deployments) ? 0 : 1;
+        return await comparison.RunAsync([.. deployments.Select(deployment => new Contender(deployment.System, deployment))]) ? 0 : 1;
     }
     finally
     {
         deployments.ForEach(deployment => deployment.Dispose());
     }
 });
+
+var commandRows = Choice("--rows", "Callers/accounts.", [.. Load.Rows.Keys.Where(row => !Load.Rows[row].HasTransfers)]);
+var commands = new Command("commands", "Deposits through RunCommand, beside a plain persistent actor in the same processes.")
+{
+    commandRows, warmUp, length, rounds, hocon, npgsql,
+};
+commands.SetAction(async (parsed, stop) =>
+{
+    var comparison =
+        new Comparison(parsed.GetRequiredValue(commandRows), parsed.GetValue(warmUp), parsed.GetValue(length), parsed.GetValue(rounds));
+    using var deployment = new Deployment("paxos", stop);
+    await deployment.StartAsync(parsed.GetRequiredValue(hocon), parsed.GetRequiredValue(npgsql));
+    Contender[] contenders = [new("Persist", deployment, AkkaBank.PlainRegion), new("RunCommand", deployment, AkkaBank.Region)];
+    return await comparison.RunAsync(contenders) ? 0 : 1;
+});
+root.Add(commands);
 
 var loads = Choice("--rows", "What is called. 'locks' and 'transactions' stand for two rows each.", [.. OpenLoad.Rows.Keys],
     "locks", "transactions");

@@ -9,49 +9,64 @@ internal sealed class Comparison(string[] rows, int warmUp, int length, int roun
         + "| CPU ms a commit: members + PostgreSQL | SQL commits a commit | entity rows a commit | voter rows a commit "
         + "| kB a commit |\n|---|---|---|---|---|---|---|---|---|---|---|---|";
 
-    /// <returns>Whether each row had commits, and the sum of the balances is unchanged.</returns>
-    public async Task<bool> RunAsync(IReadOnlyList<Deployment> deployments)
+    /// <returns>Whether each row had commits, and the sum of the balances is right.</returns>
+    public async Task<bool> RunAsync(IReadOnlyList<Contender> contenders)
     {
-        var sums = new Dictionary<Deployment, long>();
-        foreach (var deployment in deployments)
+        var sums = new Dictionary<Contender, long>();
+        foreach (var contender in contenders)
         {
-            Console.Error.WriteLine($"{deployment.System}: warming up");
-            sums[deployment] = await deployment.SumAsync(); // this also starts every account
-            await deployment.LoadAsync("1/100", warmUp / 6.0);
-            await deployment.LoadAsync("64/1000/spread", warmUp * 5 / 6.0);
+            Console.Error.WriteLine($"{contender.Name}: warming up");
+            sums[contender] = await contender.SumAsync(); // this also starts every account
+            await WarmUpAsync(contender);
         }
 
         Console.WriteLine(Header);
         var hasPassed = true;
         foreach (var row in rows)
-            hasPassed &= await MeasureAsync(deployments, row);
-        foreach (var deployment in deployments)
+            hasPassed &= await MeasureAsync(contenders, row);
+        foreach (var contender in contenders)
         {
-            var error = await deployment.SumAsync() - sums[deployment];
-            Console.Error.WriteLine($"{deployment.System}: the sum is {(error == 0 ? "right" : $"WRONG by {error}")}");
+            var error = await contender.SumAsync() - sums[contender];
+            Console.Error.WriteLine($"{contender.Name}: the sum is {(error == 0 ? "right" : $"WRONG by {error}")}");
             hasPassed &= error == 0;
         }
 
         return hasPassed;
     }
 
-    private async Task<bool> MeasureAsync(IReadOnlyList<Deployment> deployments, string row)
+    private async Task WarmUpAsync(Contender contender)
     {
-        List<(Deployment Deployment, LoadResult Result, Usage Before, Usage After)> turns = [];
-        foreach (var deployment in Enumerable.Repeat(deployments, rounds).SelectMany(all => all))
+        if (rows.Any(row => Load.Rows[row].CommandsInTen == 0))
+        {
+            await contender.LoadAsync("1/100", warmUp / 6.0);
+            await contender.LoadAsync("64/1000/spread", warmUp * 5 / 6.0);
+        }
+
+        // Transfers do not run the code of commands.
+        var withCommands = rows.Where(row => Load.Rows[row].CommandsInTen > 0).ToList();
+        foreach (var row in withCommands)
+            await contender.LoadAsync(row, (double)warmUp / withCommands.Count);
+    }
+
+    private async Task<bool> MeasureAsync(IReadOnlyList<Contender> contenders, string row)
+    {
+        List<(Contender Contender, LoadResult Result, Usage Before, Usage After)> turns = [];
+        foreach (var contender in Enumerable.Repeat(contenders, rounds).SelectMany(all => all))
         {
             // The previous system completes its deferred work, which begins a second after its last commit.
             await Task.Delay(TimeSpan.FromSeconds(1.5));
-            await deployment.LoadAsync(row, 1);
-            var before = await deployment.UsageAsync();
-            turns.Add((deployment, await deployment.LoadAsync(row, length), before, await deployment.UsageAsync()));
+            await contender.LoadAsync(row, 1);
+            var before = await contender.UsageAsync();
+            turns.Add((contender, await contender.LoadAsync(row, length), before, await contender.UsageAsync()));
         }
 
-        foreach (var own in turns.GroupBy(turn => turn.Deployment))
+        foreach (var own in turns.GroupBy(turn => turn.Contender))
         {
             var (_, median, before, after) = own.OrderBy(turn => turn.Result.Commits / turn.Result.Seconds).ElementAt(rounds / 2);
             var all = LoadResult.Merge([.. own.Select(turn => turn.Result)]);
-            Console.WriteLine($"| {own.Key.System} | {row} | {Cells(median, all, before, after)} |");
+            Console.WriteLine($"| {own.Key.Name} | {row} | {Cells(median, all, before, after)} |");
+            var rates = own.Select(turn => $"{turn.Result.Commits / turn.Result.Seconds:F0}");
+            Console.Error.WriteLine($"{own.Key.Name}: commits/s in each round: {string.Join(", ", rates)}");
         }
 
         return turns.TrueForAll(turn => turn.Result.Commits > 0);

@@ -49,6 +49,8 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
     public async Task<LoadResult> LoadAsync(string row, double seconds) => LoadResult.Merge(await Task.WhenAll(
         _members.Take(Load.Rows[row].Members).Select(member => AskAsync<LoadResult>(member, $"load {row} {seconds}", seconds))));
 
+    public Task UseRegionAsync(string name) => Task.WhenAll(_members.Select(member => AskAsync<bool>(member, $"region {name}")));
+
     public Task<int> CapacityAsync(string row, int seconds) => AskAsync<int>(_members[0], $"capacity {row} {seconds}", seconds);
 
     public Task<OpenLoadResult> ArrivalsAsync(string row, int rate, int settle, int length) =>

@@ -15,6 +15,8 @@ internal sealed class AccountActor(string number) : TransactionalActor<long>(Loa
 
     public override string PersistenceId { get; } = $"account-{number}";
 
+    protected override bool SupportsFormerClass => false;
+
     protected override IEnumerable<string> KeysOf(object operation) => [operation is Fee fee ? Parts[fee.Order % Parts.Length] : "balance"];
 
     protected override Vote Check(long state, object operation, out string? reason)
@@ -25,5 +27,21 @@ internal sealed class AccountActor(string number) : TransactionalActor<long>(Loa
 
     protected override long Apply(long state, object operation) => state + (operation is Deposit deposit ? deposit.Amount : 1);
 
-    protected override void OnMessage(object message) => Sender.Tell(State);
+    protected override long ApplyFormerEvent(long state, object formerEvent) => state + ((Deposit)formerEvent).Amount;
+
+    protected override void OnMessage(object message)
+    {
+        if (message is Deposit deposit)
+            Handle(deposit);
+        else
+            Sender.Tell(State);
+    }
+
+    private void Handle(Deposit deposit) => RunCommand(turn =>
+    {
+        if (State + deposit.Amount < 0)
+            Sender.Tell("The balance is too low.");
+        else
+            turn.Persist(deposit, _ => Sender.Tell(State));
+    }, refusal: reason => reason);
 }

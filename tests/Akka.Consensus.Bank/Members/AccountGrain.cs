@@ -9,6 +9,10 @@ public interface IAccountGrain : IGrainWithIntegerKey
     [Transaction(TransactionOption.Join)]
     Task<bool> TryDepositAsync(long amount);
 
+    /// <summary>Transactional state changes only in a transaction. One that the grain itself creates needs no remote message.</summary>
+    [Transaction(TransactionOption.Create)]
+    Task<bool> TryDepositAloneAsync(long amount);
+
     [Transaction(TransactionOption.Create)]
     Task<long> BalanceAsync();
 }
@@ -32,6 +36,8 @@ public sealed class AccountGrain([TransactionalState("state", GrainTable.Name)] 
         state.Balance += amount;
         return true;
     });
+
+    public Task<bool> TryDepositAloneAsync(long amount) => TryDepositAsync(amount);
 
     public Task<long> BalanceAsync() => account.PerformRead(state => state.Balance);
 }

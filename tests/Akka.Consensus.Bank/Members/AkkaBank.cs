@@ -16,9 +16,17 @@ namespace Akka.Consensus.Bank.Members;
 /// <summary>Sharded accounts on the production setup with embedded voters. Like Orleans, it runs without TLS.</summary>
 internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBank
 {
+    /// <summary>The shard region of <see cref="AccountActor"/>.</summary>
+    public const string Region = "account";
+
+    /// <summary>The shard region of <see cref="PlainAccountActor"/>.</summary>
+    public const string PlainRegion = "plain";
+
     private const string Loopback = "127.0.0.1";
 
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly IMessageExtractor Extractor = HashCodeMessageExtractor.Create(maxNumberOfShards: 30, _ => null);
+    private static readonly ShardOptions Sharding = new() { StateStoreMode = StateStoreMode.DData, ShouldPassivateIdleEntities = false };
 
     private ActorSystem _system = null!;
     private IActorRef _accounts = null!;
@@ -75,6 +83,12 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
         return transfer.ExecuteAsync(timeout);
     }
 
+    /// <summary>Directs all later calls to the accounts of this region.</summary>
+    public void UseRegion(string name) => _accounts = ClusterSharding.Get(_system).ShardRegion(name);
+
+    public async Task<bool> DepositAsync(int account) =>
+        await _accounts.Ask<object>(new ShardingEnvelope($"{account}", new Deposit(1)), CommitTimeout) is long;
+
     public Task<long> BalanceAsync(int account) => _accounts.Ask<long>(new ShardingEnvelope($"{account}", "balance"), Member.Patience);
 
     private void Configure(AkkaConfigurationBuilder akka) => akka
@@ -95,8 +109,7 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
         .WithConsensusClustering()
         .WithConsensusThreads() // TLS would select them.
         .WithHardenedSerialization()
-        .WithShardRegion<AccountActor>("account", number => Props.Create<AccountActor>(number),
-            HashCodeMessageExtractor.Create(maxNumberOfShards: 30, _ => null),
-            new ShardOptions { StateStoreMode = StateStoreMode.DData, ShouldPassivateIdleEntities = false })
+        .WithShardRegion<AccountActor>(Region, number => Props.Create<AccountActor>(number), Extractor, Sharding)
+        .WithShardRegion<PlainAccountActor>(PlainRegion, number => Props.Create<PlainAccountActor>(number), Extractor, Sharding)
         .AddHocon(setup.Hocon, HoconAddMode.Prepend);
 }

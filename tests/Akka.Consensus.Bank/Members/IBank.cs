@@ -17,5 +17,8 @@ internal interface IBank
     /// <summary>Moves one coin. Returns false after an abort, and throws if the outcome is unknown.</summary>
     Task<bool> TransferAsync(int from, int to);
 
+    /// <summary>A command that adds one coin to one account. Returns false after a refusal or an abort.</summary>
+    Task<bool> DepositAsync(int account);
+
     Task<long> BalanceAsync(int account);
 }

@@ -54,6 +54,9 @@ internal static class Member
                 while (await bank.CountMembersAsync() < MemberSetup.Count)
                     await Task.Delay(100);
                 return true;
+            case ["region", var name]:
+                ((AkkaBank)bank).UseRegion(name);
+                return true;
             case ["load", var row, var seconds]:
                 return await Load.Rows[row].RunAsync(bank, TimeSpan.FromSeconds(Number(seconds)), index);
             case ["capacity", var row, var seconds]:

@@ -52,6 +52,18 @@ internal sealed class OrleansBank(MemberSetup setup) : IBank
         }
     }
 
+    public async Task<bool> DepositAsync(int account)
+    {
+        try
+        {
+            return await Account(account).TryDepositAloneAsync(1);
+        }
+        catch (OrleansTransactionAbortedException)
+        {
+            return false;
+        }
+    }
+
     public Task<long> BalanceAsync(int account) => Account(account).BalanceAsync();
 
     private IAccountGrain Account(int number) => _grains.GetGrain<IAccountGrain>(number);
