@@ -69,20 +69,15 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
         Assert.Equal(["recovered 0", "order: 1, 1", ": 2, 3"], _calls);
     }
 
-    [Theory(DisplayName = "A message that stops the entity should not overtake the hook")]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_graceful_stop_should_wait_for_the_hook(bool isTransaction)
+    [Fact(DisplayName = "A message that stops the entity should not overtake the hook")]
+    public async Task A_graceful_stop_should_wait_for_the_hook()
     {
-        var till = Start($"stopping-{isTransaction}");
+        var till = Start("stopping");
 
-        if (isTransaction)
-            _ = RunAsync("last", till, Till.Last);
-        else
-            till.Tell(new Move("ada", Till.Last));
+        _ = RunAsync("last", till, 9);
 
         await till.WatchAsync().WaitAsync(Patience);
-        Assert.EndsWith($": {Till.Last}, {Till.Last}", _calls.Last(), StringComparison.Ordinal);
+        Assert.Equal(["recovered 0", "last: 9, 9"], _calls);
     }
 
     private static Task UntilFreeAsync(IActorRef till) => UntilAsync(async () => !await till.Ask<bool>("is held", Patience));
@@ -95,16 +90,11 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
 
     private sealed class Till(string name, ConcurrentQueue<string> calls, bool throws) : TransactionalActor<long>(0)
     {
-        /// <summary>The entity gets a request to stop just before it writes this amount.</summary>
-        public const long Last = 999;
-
         public override string PersistenceId => name;
 
         protected override bool AroundReceive(Receive receive, object message)
         {
-            var isCommit = message is Packet { Message: Decide { Decision: Decision.Commit } decide }
-                && decide.Transaction.Id.Value.StartsWith("last", StringComparison.Ordinal);
-            if (isCommit || message is Move { Amount: Last })
+            if (name == "stopping" && message is Packet { Message: Decide { Decision: Decision.Commit } })
                 Self.Tell("stop");
             return base.AroundReceive(receive, message);
         }

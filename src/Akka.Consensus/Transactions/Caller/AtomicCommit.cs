@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Consensus.Actors;
-using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;

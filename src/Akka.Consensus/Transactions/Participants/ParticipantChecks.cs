@@ -54,10 +54,13 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         }
     }
 
-    public void LogRefusedCommand(string text)
+    /// <returns>The text for the sender.</returns>
+    public string ReportRefusedCommand(string reason)
     {
+        var text = $"{Id} has not run the command. {reason}";
         if (_logLimit.TryPass("refused command", Id))
             log.Warning("{0}", text);
+        return text;
     }
 
     /// <summary>Runs code of the application that only reacts to the state. A restart for its failure would delay transactions.</summary>

@@ -9,17 +9,12 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
 {
     private readonly WriteOrder<Action> _writes = new(static action => action());
     private readonly Queue<object> _rows = new();
-    private int _holding;
-    private bool _isStashing;
 
     /// <summary>
     /// Whether the actor is recovering, or handles the result of a write. Akka does not begin to stash messages there: after a Persist in
     /// the callback of a PersistAsync, the actor would wait forever.
     /// </summary>
     public bool IsInCallback { get; set; } = true;
-
-    /// <summary>Whether messages wait for a write of <see cref="Store"/>.</summary>
-    public bool IsHoldingMessages => _holding > 0;
 
     /// <summary>Whether this is the oldest row that is being written, and not one of the application's Persist.</summary>
     public bool Awaits(object row) => _rows.TryPeek(out var oldest) && ReferenceEquals(oldest, row);
@@ -28,25 +23,11 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     public void WhenDurable(Action then) => _writes.Run(then);
 
     /// <summary>Writes an event of the role, or a change.</summary>
-    /// <param name="row">The event.</param>
-    /// <param name="done">Runs when it is durable.</param>
-    /// <param name="holdsMessages">Whether messages wait until then. Any of them may stop the actor, and skip what follows.</param>
-    public void Store(object row, Action? done, bool holdsMessages = false)
+    public void Store(object row, Action? done)
     {
         recovery.Stored(isOfCommand: false);
         var written = Begin(row, done);
-        if (!holdsMessages || (IsInCallback && !_isStashing))
-        {
-            actor.PersistAsync(row, _ => written());
-            return;
-        }
-
-        _holding++;
-        actor.Persist(row, _ =>
-        {
-            _holding--;
-            RunWhileStashing(written);
-        });
+        actor.PersistAsync(row, _ => written());
     }
 
     /// <summary>Writes all events or none. The actor handles no message until the last callback has run.</summary>
@@ -54,20 +35,7 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     {
         recovery.Stored(isOfCommand: true);
         var (written, next) = (rows.ConvertAll(row => Begin(row, () => done(row))), 0);
-        actor.PersistAll(rows, _ => RunWhileStashing(written[next++]));
-    }
-
-    private void RunWhileStashing(Action callback)
-    {
-        _isStashing = true;
-        try
-        {
-            callback();
-        }
-        finally
-        {
-            _isStashing = false;
-        }
+        actor.PersistAll(rows, _ => written[next++]());
     }
 
     private Action Begin(object row, Action? done)

@@ -26,6 +26,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private readonly EntityState<TState> _stored;
     private readonly OwnEventChecks<TState> _ownEvents;
     private readonly CommandQueue<TState> _commands;
+    private readonly HookBarrier _barrier;
     private readonly bool _appliesFormerEvents;
 
     // Without an override, no operation is deserialized for the hook.
@@ -46,7 +47,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _core = new EntityCore<TState>(Role, code, initial);
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters);
         _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Checks);
-        _commands = new CommandQueue<TState>(Context, this, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
+        var redelivery = new Redelivery(Context, this);
+        _barrier = new HookBarrier(redelivery);
+        _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
             new CommandEvents<TState>(_core, code, OwnJournal, _ownEvents), OwnJournal, Checks);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
@@ -135,8 +138,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// subscribers or start a timer here. It is not called in recovery, for an abort, or for a read. An exception is only logged.
     /// </summary>
     /// <remarks>
-    /// A crash or a PoisonPill can skip the call. So restart timers in <see cref="ParticipantActor.Recovered"/>, and use
-    /// <see cref="CommittedOperations"/> for work that must not be lost.
+    /// A crash or a PoisonPill can skip the call, and so can any stop before a <see cref="TryChange"/> is done. So restart timers in
+    /// <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/> for work that must not be lost.
     /// </remarks>
     /// <param name="committed">The operation, and its transaction.</param>
     protected virtual void OnCommitted(CommittedOperation committed)
@@ -244,6 +247,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     public override void AroundPreRestart(Exception cause, object message)
     {
+        _barrier.Release();
         _commands.Abandon();
         base.AroundPreRestart(cause, message);
     }
@@ -251,11 +255,12 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     public override void AroundPostStop()
     {
+        _barrier.Release();
         _commands.Abandon();
-        if ((OwnJournal.IsHoldingMessages || _commands.IsWaiting) && !Checks.HasFailed)
+        if (((_hasHook && _core.IsWriting) || _commands.IsWaiting) && !Checks.HasFailed)
         {
-            Problems.Report($"{GetType().Name} was stopped before a command or {nameof(OnCommitted)} could run. A PoisonPill waits for "
-                + "neither. Stop the actor with a message of your own, and set that as the HandOffStopMessage.", degrades: false);
+            Problems.Report($"{GetType().Name} was stopped before a command or {nameof(OnCommitted)} could run. Replace PoisonPill with "
+                + "a message of your own, also as the HandOffStopMessage. After TryChange, stop only when it is done.", degrades: false);
         }
 
         base.AroundPostStop();
@@ -273,8 +278,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         message = CommandQueue<TState>.Unwrap(message);
         var before = LastSequenceNr;
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
-        var isHandled = _commands.Takes(message) && !IsRecovering
-            ? PassToCommands(message)
+        var isHandled = _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
+            : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
             : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
         if (message is WriteMessageSuccess written && LastSequenceNr > before)
             _ownEvents.CheckWritten(written.Persistent.Payload, State);
@@ -300,9 +305,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private protected sealed override void Store(IEvent stored, Action? done = null)
     {
         var tags = stored is Prepared or BranchDecided or Changed ? EventTags : [];
-        var reachesHook = _hasHook && (stored is Changed
-            || (stored is BranchDecided { Decision: Decision.Commit } commit && Role.Find(commit.Id)?.IsReadOnly != true));
-        OwnJournal.Store(tags is { Count: > 0 } ? new Tagged(stored, tags) : stored, done, holdsMessages: reachesHook);
+        if (_hasHook && stored is BranchDecided { Decision: Decision.Commit } commit && Role.Find(commit.Id)?.IsReadOnly != true)
+            done += _barrier.BeginCommit();
+        OwnJournal.Store(tags is { Count: > 0 } ? new Tagged(stored, tags) : stored, done);
     }
 
     IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);
@@ -343,9 +348,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// Akka must see each message, to stash it during a write. It gets a substitute here, or it would treat a waiting timer as delivered,
     /// and the command before it could no longer cancel that timer.
     /// </summary>
-    private bool PassToCommands(object message) => base.AroundReceive(_ =>
+    private bool Divert(Action handle) => base.AroundReceive(_ =>
     {
-        _commands.Handle(message, Output);
+        handle();
         return true;
     }, NotUsed.Instance);
 }

@@ -4,15 +4,14 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Serialization;
 using Akka.Event;
-using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;
 
 /// <summary>
-/// Keeps a command that waits for its turn, and the application's messages behind it. They return through Akka's stash, so each keeps its
-/// order and its sender. The command's timeout limits how long they collect.
+/// Keeps a command that waits for its turn, and the application's messages behind it. The command's timeout limits how long
+/// they collect.
 /// </summary>
-internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced actor, CommandScheduler<TState> scheduler,
+internal sealed class CommandQueue<TState>(IActorContext context, Redelivery redelivery, CommandScheduler<TState> scheduler,
     CommandEvents<TState> events, ParticipantJournal journal, ParticipantChecks checks)
 {
     private const string HasStopped = "The actor stopped while the command was waiting for a transaction. Send it again.";
@@ -20,7 +19,6 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
     // A command of a hook or a callback goes before the messages, one of which may stop the actor.
     private readonly List<Envelope> _commands = [];
     private List<Envelope> _messages = [];
-    private IStash? _stash;
     private bool _isTurnAnnounced;
 
     /// <summary>The message that the application is handling, or has last handled.</summary>
@@ -44,14 +42,14 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
         else
         {
             scheduler.Wait(Clock.Now);
-            _commands.Add(WithSender(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage)));
+            _commands.Add(redelivery.WithSender(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage)));
             AnnounceTurn();
         }
     }
 
     /// <summary>Whether a message goes to <see cref="Handle"/>. Those of transactions and of the journal must pass the queue.</summary>
     public bool Takes(object message) => message is Signal
-        || (scheduler.IsWaiting && message is not (Packet or ParticipantTimers.Due or IJournalResponse or RecoveryTick));
+        || (scheduler.IsWaiting && message is not (Packet or ParticipantTimers.Due) && !Redelivery.IsOfJournal(message));
 
     public void Handle(object message, Effects effects)
     {
@@ -61,7 +59,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
                 _isTurnAnnounced = false;
                 if (scheduler.TryBeginTurn(Clock.Now))
                 {
-                    _messages.Add(WithSender(new TurnEnded()));
+                    _messages.Add(redelivery.WithSender(new TurnEnded()));
                     Release();
                 }
 
@@ -70,7 +68,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
                 Refuse(context.Sender, command.Refusal, HasStopped);
                 break;
             case var _ when scheduler.IsWaiting:
-                _messages.Add(WithSender(message));
+                _messages.Add(redelivery.WithSender(message));
                 break;
             case WaitingCommand command:
                 (command.HasRun, CurrentMessage) = (true, command.Message);
@@ -104,36 +102,15 @@ internal sealed class CommandQueue<TState>(IActorContext context, Eventsourced a
             checks.RunHook("A refusal", () => Refuse(envelope.Sender, ((WaitingCommand)envelope.Message).Refusal, HasStopped));
     }
 
-    private Envelope WithSender(object message) => new(message, context.Sender ?? context.System.DeadLetters);
-
     private void Release()
     {
-        _stash ??= CreateStash();
-
-        // One by one, because Prepend merges equal messages of one sender.
-        foreach (var envelope in _commands.Concat(_messages).Reverse())
-        {
-            _stash.Prepend([envelope]);
-            _stash.UnstashAll();
-        }
-
-        _commands.Clear();
-        _messages = [];
-    }
-
-    /// <summary>Only a stash that has passed the actor's property puts its messages before those that Akka holds during a write.</summary>
-    private IStash CreateStash()
-    {
-        var ofApplication = actor.Stash ?? context.CreateStash(actor.GetType());
-        actor.Stash = context.CreateStash(actor.GetType());
-        (var own, actor.Stash) = (actor.Stash, ofApplication);
-        return own;
+        redelivery.Return(_messages);
+        redelivery.Return(_commands);
     }
 
     private void Refuse(IActorRef? sender, Func<string, object>? refusal, string reason)
     {
-        var text = $"{actor.PersistenceId} has not run the command. {reason}";
-        checks.LogRefusedCommand(text);
+        var text = checks.ReportRefusedCommand(reason);
         sender?.Tell(refusal?.Invoke(text) ?? new Status.Failure(new InvalidOperationException(text)), context.Self);
     }
 
