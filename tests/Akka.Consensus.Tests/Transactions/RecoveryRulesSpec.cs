@@ -57,7 +57,7 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await BalanceAsync();
         Node.Execute($"DELETE FROM journal WHERE persistence_id = '{Id}' AND sequence_number <= 2");
         if (found != "no snapshot")
-            await StoreSnapshotAsync(1, found == "an older snapshot" ? CheckpointOf(100) : new PayIn("", 100));
+            await StoreSnapshotAsync(1, found == "an older snapshot" ? CheckpointOf(100L) : new PayIn("", 100));
 
         await StartAsync(Converted);
         await decide(Vote.Yes);
@@ -70,7 +70,7 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) => counter.DeleteMessages(long.MaxValue)));
         await Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>("next", Patience));
         Assert.Matches("accept-missing-events", Problem);
-        await StoreSnapshotAsync(2, CheckpointOf(0));
+        await StoreSnapshotAsync(2, CheckpointOf(0L));
         await AssertHealthyAsync(Converted, 7);
         Assert.Equal("done", await ChangeAsync(1));
     }
@@ -145,6 +145,18 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await UntilAsync(() => Problem is null);
     }
 
+    [Fact]
+    public async Task A_change_in_place_should_also_be_noticed_in_a_replay_from_a_snapshot()
+    {
+        await StoreAsync([.. Enumerable.Repeat(Change(1), 21)]);
+        await StoreSnapshotAsync(1, CheckpointOf(new Orders([], null)));
+
+        await StartAsync(OrdersWith(changesInPlace: true));
+
+        Assert.Equal(20, await BalanceAsync());
+        Assert.Matches("identity of an object", Problem);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(12)]
@@ -194,7 +206,7 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         return new(state.All.Add(order), order);
     }, state => state.All.Sum(order => order.Amounts.Sum()));
 
-    private ParticipantCheckpoint CheckpointOf(long sum) => new([], [], [], [], Operations.Write(System, sum), IsVerified: true);
+    private ParticipantCheckpoint CheckpointOf(object state) => new([], [], [], [], Operations.Write(System, state), IsVerified: true);
 
     private async Task<object> LoadSnapshotAsync() => (await Persistence.Persistence.Instance.Apply(System).SnapshotStoreFor("")
         .Ask<LoadSnapshotResult>(new LoadSnapshot(Id, SnapshotSelectionCriteria.Latest, long.MaxValue), Patience)).Snapshot.Snapshot;

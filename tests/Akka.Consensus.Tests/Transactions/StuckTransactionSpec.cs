@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
-using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
