@@ -45,7 +45,7 @@ public sealed class TransactionNode : IAsyncLifetime
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               consensus {
                 node-id = node-1, members = [node-1], data-dir = {{Quoted(Path.Combine(_folder, "node"))}}
-                transactions { retry-interval = 2s, suspicion-timeout = 8s, snapshot-interval = 10 }
+                transactions { retry-interval = 2s, suspicion-timeout = 8s, snapshot-interval = 10, command-timeout = 80s }
                 state-machines.{{Counter}} = "{{typeof(Samples.Counter).AssemblyQualifiedName}}"
               }
               actor {
