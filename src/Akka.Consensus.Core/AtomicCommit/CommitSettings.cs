@@ -94,11 +94,8 @@ internal sealed record CommitSettings
     /// <summary>How long a coordinator holds a <see cref="Forget"/> back for the participant's next prepare.</summary>
     public TimeSpan ForgetDelay => 4 * RetryInterval;
 
-    /// <summary>The same while further attempts commit, because one of the next will probably take it along.</summary>
-    public TimeSpan MaxForgetDelay => 8 * ForgetDelay;
-
     /// <summary>How long a participant expects a <see cref="Forget"/> without acknowledging again.</summary>
-    public TimeSpan ForgetWait => MaxForgetDelay + ForgetDelay;
+    public TimeSpan ForgetWait => 2 * ForgetDelay;
 
     /// <summary>The time that a caller's question gets even after the call's deadline.</summary>
     public TimeSpan MinQuestionTime => 4 * RetryInterval;

@@ -83,7 +83,7 @@ internal class ParticipantRole : IRole
         ? _settings.DecisionWait
         : _settings.BusyTickInterval;
 
-    /// <summary>Whether it only waits for forgets. Then it needs a tick only after <see cref="CommitSettings.ForgetWait"/>.</summary>
+    /// <summary>Whether it only waits for forgets.</summary>
     public bool IsSettled => Branches.All(b => b.ExpectsForget);
 
     /// <summary>Whether the participant has no record of a transaction, and cannot have dropped one for its age.</summary>

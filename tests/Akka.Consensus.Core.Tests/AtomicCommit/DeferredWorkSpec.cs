@@ -15,27 +15,19 @@ public sealed class DeferredWorkSpec
 
     private readonly Effects _effects = new();
 
-    [Theory(DisplayName = "A forget should wait longer only while commits go on, and not for too many participants")]
-    [InlineData(0, 1, 1)]
-    [InlineData(3, 1, 4)]
-    [InlineData(20, 1, 8)]
-    [InlineData(20, 2000, 1)]
-    public void A_forget_should_wait_for_a_bounded_time(int busySeconds, int participants, int sentAfter)
+    [Fact]
+    public void A_forget_should_wait_for_a_second_even_while_commits_go_on()
     {
-        var forgets = new DeferredForgets(Settings);
-        for (var i = 0; i < participants; i++)
-            forgets.Add(TimeSpan.Zero, $"p{i}", new TransactionId("first"));
+        var (forgets, second) = (new DeferredForgets(Settings), TimeSpan.FromSeconds(1));
+        forgets.Add(TimeSpan.Zero, "idle", new TransactionId("first"));
+        forgets.Add(second / 2, "busy", new TransactionId("second"));
 
-        var seconds = 0;
-        while (!_effects.Items.Any(effect => effect.To.Name == "p0") && ++seconds < 30)
-        {
-            if (seconds <= busySeconds)
-                forgets.Add(TimeSpan.FromSeconds(seconds), "busy", new TransactionId($"t{seconds}"));
-            forgets.Send(TimeSpan.FromSeconds(seconds), _effects);
-        }
+        forgets.Send(second - TimeSpan.FromTicks(1), _effects);
+        Assert.Empty(_effects.Items);
+        forgets.Send(second, _effects);
 
-        Assert.Equal(sentAfter, seconds);
-        Assert.True(TimeSpan.FromSeconds(seconds) < Settings.ForgetWait);
+        Assert.Equal("idle", Assert.Single(_effects.Items).To.Name);
+        Assert.True(second < Settings.ForgetWait);
     }
 
     [Fact(DisplayName = "One attempt should probe all acceptors, and all should if that gets no answer")]

@@ -301,15 +301,10 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             return;
         _traces.Update();
         _snapshots.TakeIfDue(Role, OwnJournal);
-        var (isSettled, awaitsForget) = (Role.IsSettled, Role.Branches.Count > 0);
-        if (isSettled)
+        if (Role.IsSettled)
             Wiring.Active.Forget(Wiring.Name);
-
-        // Ticks postpone a receive timeout. An entity that passivated now would be started again for its forget.
-        if (!isSettled || (awaitsForget && Context.ReceiveTimeout is not null))
+        if (Role.Branches.Count > 0)
             _timers.TickWithin(Role.TickInterval);
-        else
-            _timers.SlowDown(awaitsForget ? Wiring.Settings.Commit.ForgetWait : null);
     }
 
     /// <summary>

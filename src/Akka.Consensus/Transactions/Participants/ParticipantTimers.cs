@@ -7,7 +7,6 @@ namespace Akka.Consensus.Transactions;
 internal sealed class ParticipantTimers(IScheduler scheduler, IActorRef self)
 {
     private static readonly object TickKey = new();
-    private static readonly object SlowTickKey = new();
 
     private readonly Dictionary<object, (Due Due, ICancelable Timer)> _running = [];
     private TimeSpan _tickInterval;
@@ -16,16 +15,6 @@ internal sealed class ParticipantTimers(IScheduler scheduler, IActorRef self)
     {
         if (!_running.ContainsKey(TickKey) || interval < _tickInterval)
             Start(new Due(message: null), _tickInterval = interval);
-    }
-
-    /// <summary>Most transactions end before their first tick. The slow tick is never put off, or a busy entity would get none.</summary>
-    /// <param name="interval">When to tick again; null for not at all.</param>
-    public void SlowDown(TimeSpan? interval)
-    {
-        if (_running.Remove(TickKey, out var fast))
-            fast.Timer.Cancel();
-        if (interval is { } delay && !_running.ContainsKey(SlowTickKey))
-            Start(new SlowTick(), delay);
     }
 
     public void Remind(Reminder reminder) => Start(new QuietDue(reminder.Message), reminder.Delay);
@@ -51,13 +40,8 @@ internal sealed class ParticipantTimers(IScheduler scheduler, IActorRef self)
     {
         public IMessage? Message => message;
 
-        public virtual object Key => message ?? TickKey;
+        public object Key => message ?? TickKey;
     }
 
     private sealed class QuietDue(IMessage message) : Due(message), INotInfluenceReceiveTimeout;
-
-    private sealed class SlowTick() : Due(message: null), INotInfluenceReceiveTimeout
-    {
-        public override object Key => SlowTickKey;
-    }
 }

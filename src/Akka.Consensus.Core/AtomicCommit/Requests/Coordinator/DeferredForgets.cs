@@ -8,20 +8,15 @@ internal sealed class DeferredForgets(CommitSettings settings)
 {
     private const int MaxPerParticipant = 32;
 
-    // With more participants, the same one is rarely asked again in time. It also limits what a node has to send when it stops.
-    private const int MaxParticipants = 1024;
-
     private readonly Dictionary<string, List<TransactionId>> _ids = [];
-    private readonly Queue<(string Participant, List<TransactionId> Ids, TimeSpan DecidedAt)> _due = new();
-    private TimeSpan _busyUntil = TimeSpan.MinValue;
+    private readonly Queue<(string Participant, List<TransactionId> Ids, TimeSpan DueAt)> _due = new();
 
     public bool IsEmpty => _due.Count == 0;
 
     public void Add(TimeSpan decidedAt, string participant, TransactionId id)
     {
         if (!_ids.TryGetValue(participant, out var ids) || ids.Count == MaxPerParticipant)
-            _due.Enqueue((participant, _ids[participant] = ids = [], decidedAt));
-        _busyUntil = decidedAt + settings.ForgetDelay;
+            _due.Enqueue((participant, _ids[participant] = ids = [], decidedAt + settings.ForgetDelay));
         ids.Add(id);
     }
 
@@ -37,11 +32,8 @@ internal sealed class DeferredForgets(CommitSettings settings)
     /// <summary>Sends those that are due at this time.</summary>
     public void Send(TimeSpan time, Effects effects)
     {
-        while (_due.TryPeek(out var next))
+        while (_due.TryPeek(out var next) && next.DueAt <= time)
         {
-            var delay = time < _busyUntil && _ids.Count <= MaxParticipants ? settings.MaxForgetDelay : settings.ForgetDelay;
-            if (next.Ids.Count > 0 && time < next.DecidedAt + delay)
-                return;
             _due.Dequeue();
             if (_ids.GetValueOrDefault(next.Participant) == next.Ids)
                 _ids.Remove(next.Participant);
