@@ -73,6 +73,9 @@ internal sealed record CommitSettings
     /// <summary>Permits an operator to end transactions.</summary>
     public AcceptedSecret OperatorSecret { get; init; }
 
+    /// <summary>How many refused calls of one process may ask for an earlier outcome at a time. More would displace the commits.</summary>
+    public int MaxOverloadLookups => Math.Max(4, MaxAttempts / 4);
+
     /// <summary>The shortest time between two writes that only fence a participant's former instance.</summary>
     public TimeSpan FenceInterval => RetryInterval / 4;
 

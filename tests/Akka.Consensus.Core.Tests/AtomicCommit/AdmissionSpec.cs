@@ -89,23 +89,48 @@ public sealed class AdmissionSpec
     }
 
     [Fact]
-    public void A_stall_should_begin_few_attempts_and_its_backlog_should_start_gradually()
+    public void A_stall_should_begin_a_limited_number_of_attempts_and_its_backlog_should_not_start_together()
     {
-        Commit(Enter(60, "entity:account/ada"));
-        for (var i = 0; i < 400; i++)
-        {
+        for (var i = 0; i < 1000; i++)
             Enter(60, $"entity:account/{i}");
-            Pass(0.1);
-            if (_probes.Count > 0)
-                Probed("entity:account/ada", hasResponded: false);
-        }
 
-        Assert.InRange(_running.Count, 50, 70);
-        var (before, other) = (_running.Count, Enter(60, "entity:article/1"));
-        _running.Take(before).ToList().ForEach(Commit);
+        Pass(11);
 
-        Assert.Contains(other, _running);
-        Assert.InRange(_running.Count, 3, 40);
+        Assert.Equal(3 * 128, _running.Count);
+        _running.ToList().ForEach(Commit);
+        Assert.Equal(128, _running.Count);
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("z")]
+    public void Calls_for_an_unresponsive_participant_should_not_fill_the_limit_of_its_partner(string partner)
+    {
+        _admission = new(new CommitSettings { MaxAttempts = 4, MaxWaitingCalls = 2 });
+        Miss(Enter(30, "mute"));
+        for (var i = 0; i < 3; i++)
+            Enter(30, partner, "mute");
+
+        var (first, second) = (Enter(30, partner), Enter(30, partner));
+
+        Assert.Contains("mute, which does not respond", Assert.Single(_refused).Verdict.Refusal!.Reason, StringComparison.Ordinal);
+        Assert.Equal([first], _running);
+        Commit(first);
+        Assert.Equal([second], _running);
+    }
+
+    [Fact]
+    public void A_refusal_should_name_a_participant_that_is_not_suspected_and_prefer_the_busy_one()
+    {
+        _admission = new(new CommitSettings { MaxAttempts = 4, MaxWaitingCalls = 1 });
+        Miss(Enter(30, "mute"));
+        Array.ForEach(["mute", "hot", "hot"], name => Enter(30, name));
+
+        Enter(30, "a", "hot");
+        Enter(30, "a", "mute");
+        Enter(30, "mute");
+
+        Assert.Equal([1, 0, null], _refused.Select(refused => refused.Verdict.Responsive));
     }
 
     [Theory]
@@ -125,13 +150,11 @@ public sealed class AdmissionSpec
             Enter(30, $"entity:account/down-{i}");
             Pass(0.1);
             _running.Where(ticket => _now - ticket.AdmittedAt >= TimeSpan.FromSeconds(2)).ToList().ForEach(Miss);
-            if (_probes.Count > 0)
-                Probed("entity:account/up", hasResponded: true);
         }
     }
 
     [Fact]
-    public void Calls_for_a_blocked_key_should_not_delay_those_for_other_keys()
+    public void Five_calls_a_second_for_a_blocked_key_should_not_delay_those_for_other_keys()
     {
         for (var i = 0; i < 200; i++)
         {

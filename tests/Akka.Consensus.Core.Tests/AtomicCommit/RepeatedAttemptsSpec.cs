@@ -121,16 +121,6 @@ public sealed class RepeatedAttemptsSpec
     }
 
     [Fact]
-    public void Only_an_overload_should_be_reported_without_a_confirmation()
-    {
-        var overloaded = Assert.IsType<Step.Aborted>(WithSilentParticipant(AbortCause.Overloaded));
-
-        Assert.EndsWith(Execution.OnlyThisCall, overloaded.Abort.Reason, StringComparison.Ordinal);
-        Assert.IsType<Step.InDoubt>(WithSilentParticipant(AbortCause.Failed));
-        Assert.IsType<Step.InDoubt>(WithSilentParticipant(AbortCause.Timeout));
-    }
-
-    [Fact]
     public void A_timeout_should_name_the_conflict_that_has_used_up_the_time()
     {
         var execution = new Execution(Tag with { IsRepeatable = false }, Settings.Patience, Settings);
@@ -141,14 +131,6 @@ public sealed class RepeatedAttemptsSpec
         var last = execution.OnAbort(Settings.Patience, new Abort(AbortCause.Timeout, 0, $"{Abort.NoVote}p1"));
 
         Assert.EndsWith("the seat is reserved", Assert.IsType<Step.Aborted>(last).Abort.Reason, StringComparison.Ordinal);
-    }
-
-    private static Step WithSilentParticipant(AbortCause cause)
-    {
-        var execution = new Execution(Tag, TimeSpan.Zero, Settings);
-        execution.Start();
-        Assert.IsType<Step.Lookup>(execution.OnAbort(TimeSpan.Zero, new Abort(cause, 0, "why")));
-        return execution.OnReceipts(TimeSpan.Zero, [null]);
     }
 
     private bool HasRun(Transaction attempt) => _effects.Items.Any(effect => (effect.Outcome as PrepareBranch)?.Transaction == attempt);

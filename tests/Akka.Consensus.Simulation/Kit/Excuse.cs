@@ -87,6 +87,9 @@ internal enum Excuse
     /// <summary>T2, T3: the first call with an id is older than the retention of ids.</summary>
     RequestIdHasExpired,
 
+    /// <summary>T3: the repeat of a commit is refused for overload. Its lookup writes nothing, so a former instance can answer.</summary>
+    FormerInstanceMayAnswer,
+
     /// <summary>AC3: a round trip can take two retry intervals, so the coordinator of a waiting attempt may seem silent.</summary>
     AttemptMeetsASlowNetwork,
 

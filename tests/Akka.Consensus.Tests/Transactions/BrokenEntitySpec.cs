@@ -56,15 +56,20 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_broken_entity_alone_should_not_deny_its_earlier_commit()
+    public async Task A_broken_entity_alone_should_neither_deny_its_earlier_commit_nor_count_as_an_overload()
     {
         Assert.IsType<Committed>(await Begin("order", "bob").ExecuteAsync(Patience));
         await BreakAsync("replay");
 
-        var repeat = Assert.IsType<Aborted>(await Begin("order", "bob").ExecuteAsync(Patience));
+        var first = Assert.IsType<InDoubt>(await Begin("order", "bob").ExecuteAsync(Patience));
+        var unattempted = Begin("order", "bob");
+        var repeat = Assert.IsType<InDoubt>(await unattempted.ExecuteAsync(Patience));
 
-        Assert.Equal(AbortKind.Overloaded, repeat.Kind);
-        Assert.Matches("the replay is broken.* may have committed", repeat.Reason);
+        Assert.Null(unattempted.Begun);
+        Assert.All([first, repeat], doubt => Assert.Matches("the replay is broken.* may have committed", doubt.Reason));
+        Assert.True(LogLimit.Of(_system).TryPass("overload", subject: ""), "An overload was reported.");
+        _brokenPart = null;
+        Assert.IsType<Committed>(await AtomicCommit.Get(_system).ResolveAsync(repeat, Patience));
     }
 
     [Fact]

@@ -140,7 +140,7 @@ public sealed class EveryParticipantSpec(Postgres.PostgresServer server) : IAsyn
         var transaction = Begin(caller, kind, id);
         var call = transaction.ExecuteAsync(Patience, cancellation.Token);
         await UntilAsync(() => call.IsCompleted || _cluster.Roles.SelectMany(role => ActiveTransactions.Get(_cluster[role].System).List())
-            .Any(open => open.State == "in doubt" && open.Id == transaction.Begun?.Transaction.Id));
+            .Any(open => open.State == "in doubt" && open.Id == transaction.Begun?.Transaction?.Id));
         await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
         return transaction.Begun!;

@@ -42,20 +42,29 @@ internal sealed class Ticket(ImmutableArray<string> participants, long timestamp
     public int[] Concurrency { get; set; } = [];
 
     private long Timestamp => timestamp;
+
+    /// <returns>The first queue that has no slot for it; null if it has all its slots.</returns>
+    public CallQueue? TakeSlots()
+    {
+        while (Held < Queues.Length && Queues[Held].HasRoom)
+            Queues[Held++].Taken++;
+        return Held < Queues.Length ? Queues[Held] : null;
+    }
 }
 
 /// <summary>The end of a call's wait.</summary>
 /// <param name="Ticket">The call.</param>
 /// <param name="Refusal">Null if the call may begin its attempt.</param>
 /// <param name="Fault">The cause of the refusal, if a participant's process has reported one.</param>
-internal sealed record Verdict(Ticket Ticket, Abort? Refusal = null, ParticipantFault? Fault = null) : IOutcome;
+internal sealed record Verdict(Ticket Ticket, Abort? Refusal = null, ParticipantFault? Fault = null) : IOutcome
+{
+    /// <summary>After a refusal, the position of a participant to ask for an earlier outcome; null if all are suspected.</summary>
+    public int? Responsive { get; init; }
+}
 
 /// <summary>Send the question, look for a fault if it stays unanswered, and report with <see cref="Admission.Probed"/>.</summary>
 internal sealed record ProbeDue(string Participant, TimeSpan Timeout) : IOutcome
 {
     /// <summary>The answer to a fenced lookup follows a write, so it shows that a vote can be stored. No request has the key 0.</summary>
     public Requests.Step.Lookup Question => new(Timeout, Key: 0, IsFenced: true, BarrierSeed: null);
-
-    /// <summary>Null unless the probe checks the participant's whole family for an outage.</summary>
-    public CallQueue? Family { get; init; }
 }

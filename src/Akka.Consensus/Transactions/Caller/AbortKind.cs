@@ -19,8 +19,8 @@ public enum AbortKind
     Timeout,
 
     /// <summary>
-    /// The call could not run in its time, or a limit was reached. An earlier call with the same id may have committed, so try again later
-    /// with that id.
+    /// The call could not run in its time, or a limit was reached. This holds for this call only: a participant knew no commit of the id,
+    /// but that does not rule one out. Try again later with the same id.
     /// </summary>
     Overloaded,
 

@@ -5,7 +5,6 @@ using Akka.Consensus.Client;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.Requests;
-using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Transactions;
@@ -19,6 +18,7 @@ public sealed partial class AtomicCommit
 {
     private readonly SharedCallerState _state;
     private readonly SharedAdmission _admission;
+    private readonly ReceiptLookups _lookups;
 
     private CommitSettings Settings => _consensus.Settings.Commit;
 
@@ -65,8 +65,9 @@ public sealed partial class AtomicCommit
             trace?.End();
         }
 
-        return OutcomeOf(request, step) ?? latest ?? throw new ConsensusUnavailableException(
-            $"Transaction {request.Id} was not started, because its participants did not respond. {Execution.OnlyThisCall}");
+        return step is Step.InDoubt { OwnAbort: { } own }
+            ? new InDoubt(latest?.Transaction, request) { OwnAbort = own }
+            : OutcomeOf(request, step) ?? latest!;
 
         async Task<Step> AttemptAsync(Step.Attempt next, Ticket ticket)
         {
@@ -86,7 +87,7 @@ public sealed partial class AtomicCommit
             }
             catch (OperationCanceledException) when (attempt is not null)
             {
-                _ = LeaveWhenDecidedAsync(ticket, attempt);
+                _ = FinishWhenDecidedAsync(ticket, attempt);
                 throw;
             }
             catch
@@ -106,19 +107,19 @@ public sealed partial class AtomicCommit
     }
 
     /// <summary>
-    /// A cancelled attempt goes on, so it keeps its slots. Otherwise callers that give up early would pass every limit. Unlike a repeat of
-    /// the attempt, a question cannot begin it after its caller has left.
+    /// A cancelled attempt goes on, so it keeps its slots, and its outcome counts. Otherwise callers that give up early would pass every
+    /// limit. Unlike a repeat of the attempt, a question cannot begin it after its caller has left.
     /// </summary>
-    private async Task LeaveWhenDecidedAsync(Ticket ticket, Transaction attempt)
+    private async Task FinishWhenDecidedAsync(Ticket ticket, Transaction attempt)
     {
-        Task asked = _requests.AskAsync(To(attempt.Coordinator), (client, number) => new Ask(client, number, attempt),
+        var asked = _requests.AskAsync(To(attempt.Coordinator), (client, number) => new Ask(client, number, attempt),
             Settings.SlotLifetime, CancellationToken.None);
-        await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _admission.Leave(ticket);
+        await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _admission.Finish(ticket, attempt, asked.IsCompletedSuccessfully ? await asked.ConfigureAwait(false) : null);
     }
 
     private async Task<(bool HasResponded, ParticipantFault? Fault)> ProbeAsync(ProbeDue probe) =>
-        await LookUpAsync(probe.Participant, probe.Question, CancellationToken.None).ConfigureAwait(false) is not null
+        await _lookups.AskAsync(probe.Participant, probe.Question, CancellationToken.None).ConfigureAwait(false) is not null
             ? (true, null)
             : (false, (await _faults.FindAsync([probe.Participant]).ConfigureAwait(false)).FirstOrDefault());
 
@@ -195,27 +196,9 @@ public sealed partial class AtomicCommit
 
             if (step is not Step.Lookup lookup)
                 return step;
-            var reports = await Task.WhenAll(request.Participants.Select((name, index) => lookup.Skipped.Contains(index)
-                ? Task.FromResult<ReceiptReport?>(null)
-                : LookUpAsync(name, lookup, cancellationToken))).ConfigureAwait(false);
+            var reports = await _lookups.AskAsync(request.Participants, lookup, cancellationToken).ConfigureAwait(false);
             _state.Observe(lookup.Key, reports);
             step = execution.OnReceipts(_system.WhenTerminated.IsCompleted ? TimeSpan.MaxValue : Clock.Now, reports);
-        }
-    }
-
-    private async Task<ReceiptReport?> LookUpAsync(string participant, Step.Lookup lookup, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var voters = Candidates();
-            return await _requests.AskAsync((client, number) => [.. voters.Select(voter =>
-                    new RequestTarget(To(voter), lookup.ToQuestion(client, number, participant)))],
-                lookup.Timeout, cancellationToken).ConfigureAwait(false) as ReceiptReport;
-        }
-        catch (Exception unanswered) when (IsUnanswered(unanswered))
-        {
-            await Task.Delay(Settings.RetryInterval, cancellationToken).ConfigureAwait(false);
-            return null;
         }
     }
 

@@ -44,6 +44,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         _requests = Requests.Get(system);
         _state = new SharedCallerState(FetchSerialsAsync);
         _faults = new FaultFinder(_consensus);
+        _lookups = new ReceiptLookups(_requests, Candidates, Settings);
         _admission = new SharedAdmission(Settings, ProbeAsync, system.WhenTerminated);
     }
 
@@ -68,22 +69,27 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
     /// <inheritdoc/>
     public async Task<TransactionOutcome> ResolveAsync(InDoubt inDoubt, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
-        var transaction = inDoubt.Transaction;
         timeout = Durations.Answer(timeout, _requests.Settings.RequestTimeout, nameof(timeout));
-        var execution = inDoubt.Request is null ? null : NewExecution(inDoubt.Request, timeout);
         try
         {
-            var reply = await _requests.AskAsync((client, number) =>
-                QuestionsAbout(transaction, new Ask(client, number, transaction)), timeout, cancellationToken).ConfigureAwait(false);
-            if (inDoubt.Request is not { } request)
-                return await ExplainAsync(transaction, OutcomeOf(transaction, reply), cancellationToken).ConfigureAwait(false);
-            var step = execution!.OnOutcome(Clock.Now, transaction, reply);
+            if (inDoubt is { Request: null, Transaction: { } plain })
+                return await ExplainAsync(plain, OutcomeOf(plain, await AskAsync(plain).ConfigureAwait(false)), cancellationToken)
+                    .ConfigureAwait(false);
+            if (_system.WhenTerminated.IsCompleted)
+                throw SystemTermination.Failure;
+            var (request, attempt) = (inDoubt.Request!, inDoubt.Transaction);
+            var execution = NewExecution(request, timeout);
+            var reply = inDoubt.OwnAbort is null ? await AskAsync(attempt!).ConfigureAwait(false) : null;
+            var step = inDoubt.OwnAbort is { } own ? execution.OnAbort(Clock.Now, own) : execution.OnOutcome(Clock.Now, attempt!, reply);
             return OutcomeOf(request, await InquireAsync(request, execution, step, cancellationToken).ConfigureAwait(false)) ?? inDoubt;
         }
         catch (ConsensusUnavailableException)
         {
             return inDoubt;
         }
+
+        Task<IReply?> AskAsync(Transaction asked) =>
+            _requests.AskAsync((client, number) => QuestionsAbout(asked, new Ask(client, number, asked)), timeout, cancellationToken);
     }
 
     /// <summary>Runs a transaction.</summary>
@@ -107,6 +113,8 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
             label = outcome.Label;
             if (outcome is Aborted { Kind: AbortKind.Overloaded } refused)
                 ReportOverload(refused.Reason);
+            else if (outcome is InDoubt { OwnAbort: { Cause: AbortCause.Overloaded } own })
+                ReportOverload(own.Reason);
             return outcome;
         }
         catch (ConsensusOverloadedException refused)
@@ -179,7 +187,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         }
     }
 
-    private static bool IsUnanswered(Exception failure) =>
+    internal static bool IsUnanswered(Exception failure) =>
         failure is ConsensusOverloadedException or ConsensusUnavailableException or ObjectDisposedException;
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 
 namespace Akka.Consensus.Transactions;
 
@@ -104,17 +105,40 @@ public sealed record Aborted(string Reason) : TransactionOutcome
 public sealed record Forgotten(TransactionId Id) : TransactionOutcome;
 
 /// <summary>
-/// The transaction is decided, or will be, but no answer arrived in time. Ask again with <see cref="IAtomicCommit.ResolveAsync"/>. After
+/// The outcome is not known, of this call or of an earlier one with its id. Ask again with <see cref="IAtomicCommit.ResolveAsync"/>. After
 /// <see cref="IAtomicTransaction.ExecuteAsync"/>, and only then, you can also repeat the call with <see cref="Id"/> as its id.
 /// </summary>
 public sealed record InDoubt : TransactionOutcome
 {
-    internal InDoubt(Transaction transaction, CallerRequest? request = null) => (Transaction, Request) = (transaction, request);
+    internal InDoubt(Transaction? transaction, CallerRequest? request = null) => (Transaction, Request) = (transaction, request);
 
     /// <summary>The transaction.</summary>
-    public TransactionId Id => Request?.Id ?? Transaction.Id;
+    public TransactionId Id => Request?.Id ?? Transaction!.Id;
 
-    internal Transaction Transaction { get; }
+    /// <summary>
+    /// Why this call has failed, if only earlier calls with its id are in doubt: no participant could say whether one has committed. Null
+    /// if no such cause is known.
+    /// </summary>
+    public string? Reason => OwnAbort is null ? null : Execution.ExplainOwn(OwnAbort);
+
+    /// <summary>The last attempt. A call that has made none has an <see cref="OwnAbort"/>.</summary>
+    internal Transaction? Transaction { get; }
 
     internal CallerRequest? Request { get; }
+
+    internal Abort? OwnAbort { get; init; }
+
+    /// <summary>Two are equal if they are about the same attempt, whatever their reasons.</summary>
+    public bool Equals(InDoubt? other) => other is not null && (Transaction, Request) == (other.Transaction, other.Request);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Id.GetHashCode();
+
+    /// <summary>Prints the id, and the reason if there is one.</summary>
+    protected override bool PrintMembers(System.Text.StringBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Append("Id = ").Append(Id).Append(Reason is null ? "" : ", Reason = ").Append(Reason);
+        return true;
+    }
 }

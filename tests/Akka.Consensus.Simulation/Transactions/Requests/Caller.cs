@@ -19,6 +19,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
 
     private readonly Admission _admission = cores.NewAdmission(shop.Bank.Plan.Settings);
     private readonly Dictionary<Call, Ticket> _tickets = [];
+    private readonly Dictionary<Call, Transaction> _running = [];
     private readonly Dictionary<Ticket, Action<Verdict>> _entering = [];
     private readonly SortedDictionary<long, (Call? Call, Action<IReply?> Then)> _continuations = [];
     private readonly PriorityQueue<Action, TimeSpan> _delayed = new();
@@ -48,6 +49,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
     /// <summary>Stops waiting. An attempt that was sent goes on.</summary>
     public void Cancel(TimeSpan now, Call call, Effects effects)
     {
+        _now = now;
         Pending.Remove(call);
         foreach (var (number, _) in _continuations.Where(waiting => waiting.Value.Call == call).ToList())
         {
@@ -58,7 +60,15 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         if (_tickets.Remove(call, out var ticket))
         {
             _entering.Remove(ticket);
-            _admission.Leave(now, ticket, _effects);
+            if (_running.Remove(call, out var attempt))
+            {
+                Ask(call: null, attempt.Coordinator, (_, number) => new Ask(self, number, attempt), Settings.SlotLifetime,
+                    reply => _admission.Finish(_now, ticket, attempt, reply, _effects));
+            }
+            else
+            {
+                _admission.Leave(now, ticket, _effects);
+            }
         }
 
         Continue(now, effects);
@@ -117,7 +127,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
                 Enter(call, execution.NewTicket(NamesOf(call)), verdict =>
                 {
                     if (verdict.Refusal is null)
-                        Place(call, attempt => Attempt(call, execution, next, attempt));
+                        Place(call, attempt => Attempt(call, execution, next, _running[call] = attempt));
                     else
                         Do(call, execution, execution.OnRefusal(_now, verdict));
                 });
@@ -152,6 +162,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
     private void Attempt(Call call, Execution execution, Step.Attempt step, Transaction attempt) =>
         Run(call, step.ToRun(self, 0, attempt, OperationsOf(call), execution.Remaining(_now)), execution.AnswerTimeout(_now), reply =>
         {
+            _running.Remove(call);
             _admission.Finish(_now, _tickets[call], attempt, reply, _effects);
             Do(call, execution, execution.OnOutcome(_now, attempt, reply));
         });

@@ -36,6 +36,8 @@ internal static class RequestMutants
         Storing("a lookup is not fenced", change => change is ParticipantStarted ? null : change),
         New("an abort raises no barrier", RequestOracles.TrueOutcome,
             new RequestCores { NewExecution = (request, deadline, settings) => new NoBarrier(request, deadline, settings) }),
+        New("an overload overlooks a commit", RequestOracles.TrueOutcome,
+            new RequestCores { NewExecution = (request, deadline, settings) => new BlindOverload(request, deadline, settings) }),
         Storing("a result is not stored", change => change is Prepared prepared ? prepared with { Result = null } : change),
         Storing("a refusal's receipt is not stored", change => change is Refused refused ? refused with { Receipt = null } : change),
         Storing("a refusal's value is not stored", change =>
@@ -78,6 +80,16 @@ internal static class RequestMutants
     private sealed class NoBarrier(RequestTag request, TimeSpan deadline, CommitSettings settings) : Execution(request, deadline, settings)
     {
         protected override Step.Lookup Lookup(TimeSpan now) => base.Lookup(now) with { BarrierSeed = null };
+    }
+
+    private sealed class BlindOverload(RequestTag request, TimeSpan deadline, CommitSettings settings)
+        : Execution(request, deadline, settings)
+    {
+        protected override Step.Lookup Lookup(TimeSpan now)
+        {
+            var lookup = base.Lookup(now);
+            return lookup.IsForOverload ? lookup with { Key = 0 } : lookup;
+        }
     }
 
     private sealed class Checkpointing(string name, CommitSettings settings, bool isEntity,

@@ -7,7 +7,7 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
 /// <summary>Compares what callers are told with what the participants have stored.</summary>
-internal sealed class RequestOracles(Bank bank) : Observer
+internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
 {
     public const string Serializable = "T1";
     public const string Once = "T2";
@@ -118,7 +118,7 @@ internal sealed class RequestOracles(Bank bank) : Observer
         Step.Committed when !CommitsOf(call.Request).Any() => "no attempt was committed",
         Step.Committed commit when commit.Results.Values.Select(r => r?.Manifest).Except(CommitsOf(call.Request)).Any() =>
             "a result is not that of a committed attempt",
-        Step.Aborted or Step.Mismatch when call.Attempts.Exists(IsCommitted) => "it has committed",
+        Step.Aborted or Step.Mismatch or Step.InDoubt { OwnAbort: not null } when call.Attempts.Exists(IsCommitted) => "it has committed",
         Step.Aborted { Abort.Cause: AbortCause.None or AbortCause.Conflict or AbortCause.Repeated } => "no caller must see that cause",
         Step.Aborted { Abort: { Cause: AbortCause.Refused or AbortCause.Precondition } refusal }
             when refusal.Value?.Manifest != call.Request.Parts[refusal.Participant!.Value].Participant => "its value is not the refusal's",
@@ -126,6 +126,7 @@ internal sealed class RequestOracles(Bank bank) : Observer
         Step.Mismatch when _byKey[call.Request.Key].TrueForAll(other => other.Request == call.Request) => "the id was not reused",
         Step.Mismatch { First: Step.Committed } when !_byKey[call.Request.Key].Exists(other => other.Attempts.Exists(IsCommitted)) =>
             "nothing with the id was committed",
+        Step.InDoubt { OwnAbort.Cause: AbortCause.Overloaded or AbortCause.Failed } => null,
         Step.InDoubt when !HasPassed(call.Start, call.Timeout) => "it has time left",
         _ => null,
     };
@@ -135,6 +136,8 @@ internal sealed class RequestOracles(Bank bank) : Observer
         Step.Committed commit when call.IsUnlimited && commit.Results.Count < call.Request.Parts.Count => "a result is missing",
         Step.Committed when CallsOf(call.Request).Any(IsRefused) => "another call was refused",
         _ when DeniesEarlierAttempts(call) && _earlierAttempts[call].Any(IsCommitted) => "an earlier attempt has committed",
+        Step.Aborted when _afterCommit.Contains(call) && !World.IsExcused(Excuse.FormerInstanceMayAnswer, hasMoves) =>
+            "it was committed before the call",
         Step.NotFound when _afterCommit.Contains(call) => "it was committed before the call",
         Step.NotFound when CallsOf(call.Request).Any(other => IsRefused(other) && other.End < call.Start) => "it was refused before",
         Step.Forgotten when !bank.ExceedsOutcomes() && !call.Attempts.Exists(bank.CameTooLate) => "nothing may be forgotten yet",

@@ -13,7 +13,7 @@ internal sealed class Shop
         var commit = plan.Commit;
         Random = new Prng(world.RandomSeed, RandomStream.Applications);
         Bank = new Bank(world, commit with { Participants = 0, Clients = 0, IsOneJournal = true }, cores.Others);
-        Oracles = new RequestOracles(Bank);
+        Oracles = new RequestOracles(Bank, plan.HasMoves);
         foreach (var (index, name) in commit.ParticipantNames.Index())
         {
             var isEntity = index >= plan.Databases;

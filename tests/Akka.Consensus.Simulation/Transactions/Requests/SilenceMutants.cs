@@ -44,7 +44,7 @@ internal static class SilenceMutants
 
     private sealed class Trusting(CommitSettings settings) : Admission(settings)
     {
-        protected override void Suspect(TimeSpan now, CallQueue queue)
+        public override void Suspect(TimeSpan now, string participant)
         {
         }
     }

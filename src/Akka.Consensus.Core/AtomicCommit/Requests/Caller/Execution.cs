@@ -15,40 +15,57 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
 
     private readonly SortedDictionary<int, Operation?> _results = [];
 
-    // The participants that are known to be unresponsive or broken, when the call gives up.
+    // The participants that a lookup leaves out, because they are unresponsive or broken, or because one answer is enough.
     private ImmutableHashSet<int> _skipped = [];
     private RequestTag _request = request.Barriers.Count > 0 ? request : request with { Barriers = [0] };
     private Abort? _abort;
     private string? _lastConflict;
-    private bool _mayRetry;
-    private bool _hasAttempted;
-    private bool _isCommitted;
-    private bool _isForgotten;
-    private bool _canNobodyVote;
+    private Phase _phase = Phase.Asking;
     private int _retries;
     private int _timeouts;
     private int _barrierLookups;
 
+    /// <summary>A call begins in one of the first two phases. In each of the others, it has stopped trying and reads receipts.</summary>
+    private enum Phase
+    {
+        /// <summary>It only asks for the outcome of an earlier call.</summary>
+        Asking,
+
+        /// <summary>It makes attempts until one commits, one fails finally, or the time is up.</summary>
+        Attempting,
+
+        /// <summary>The request is committed, and results are missing.</summary>
+        Committed,
+
+        /// <summary>Only a receipt can have the outcome: the attempt has met one, or the voters have forgotten the attempt.</summary>
+        Recalling,
+
+        /// <summary>A participant has refused the request. Its receipt stops all other attempts, but may not be the first.</summary>
+        Refused,
+
+        /// <summary>It is refused for overload. It looks for an earlier outcome once, and must cause no write.</summary>
+        Overloaded,
+
+        /// <summary>It has failed otherwise. One participant must raise a barrier against the attempts of earlier calls.</summary>
+        GivingUp,
+    }
+
     /// <summary>For a caller that knows only the id.</summary>
     public bool IgnoresDigest { get; init; }
 
-    // A generated id can be repeated too, as soon as its first call has returned it.
-    private bool MayShareId => _request.IsRepeatable || !_mayRetry || _abort?.Cause == AbortCause.Repeated;
-
-    // A refusal's receipt stops all other attempts, and an overload claims nothing about them.
-    private bool IsAbortCertain => !_isCommitted
-        && (_abort?.Cause == AbortCause.Overloaded || (_abort?.Cause == AbortCause.Refused && _request.IsRepeatable));
-
     private bool IsTransient => _abort is { Cause: AbortCause.None or AbortCause.Conflict or AbortCause.Timeout };
+
+    /// <summary>The text for an abort that is true only of the present call.</summary>
+    public static string ExplainOwn(Abort abort) => $"{abort.Reason.TrimEnd('.')}. {OnlyThisCall}";
 
     /// <summary>Carries out the request. Without this, the execution only completes the outcome of an earlier attempt.</summary>
     public Step Start()
     {
-        _mayRetry = true;
+        _phase = Phase.Attempting;
         return NextAttempt(TimeSpan.Zero);
     }
 
-    /// <summary>Only asks for the request's outcome.</summary>
+    /// <summary>Asks for the request's outcome, or continues after <see cref="Step.Await"/>.</summary>
     public Step Find(TimeSpan now) => Lookup(now);
 
     /// <summary>The time that is left, for <see cref="Run.Timeout"/>.</summary>
@@ -63,11 +80,11 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     /// <summary>Handles the answer to an attempt; null if none arrived in time.</summary>
     public Step OnOutcome(TimeSpan now, Transaction attempt, IReply? reply)
     {
-        (_abort, _hasAttempted) = (null, true);
+        _abort = null;
         switch (reply)
         {
             case Outcome { Decision: Decision.Commit } commit:
-                _isCommitted = true;
+                _phase = Phase.Committed;
                 foreach (var detail in commit.Details)
                     _results[detail.Participant] = detail.Result;
                 return _results.Count == attempt.Participants.Length ? new Step.Committed(_results) : Lookup(now);
@@ -79,7 +96,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
                     (_request, _lastConflict) = (_request with { HadConflict = true }, _abort.Reason);
                 return _abort.Cause == AbortCause.Timeout ? new Step.Diagnose(attempt) : OnAbort(now, _abort);
             case OutcomeForgotten:
-                _isForgotten = true;
+                _phase = Phase.Recalling;
                 return Lookup(now);
             default:
                 return new Step.InDoubt();
@@ -89,71 +106,67 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     /// <summary>Handles the enlisted actors that cannot vote. They end the retries, but say nothing about earlier calls.</summary>
     public Step OnDiagnosis(TimeSpan now, ImmutableArray<string> participants, IReadOnlyList<ParticipantFault> faults)
     {
-        // A participant that is broken now may have voted before.
-        _canNobodyVote = faults.Count(fault => fault.Cause is null) == participants.Length;
-        _skipped = [.. faults.Select(fault => participants.IndexOf(fault.Name))];
-        return OnAbort(now, faults is [var first, ..] ? first.ToAbort(participants) : _abort!);
+        _abort = faults is [var first, ..] ? first.ToAbort(participants) : _abort!;
+
+        // A participant that is broken now may have voted before. An actor that is no participant has not.
+        if (faults.Count(fault => fault.Cause is null) == participants.Length)
+            return GiveUp(silent: null);
+
+        // A call that only asks waits for a repair if nobody else can answer.
+        if (_phase == Phase.Attempting || faults.Count < participants.Length)
+            _skipped = [.. faults.Select(fault => participants.IndexOf(fault.Name))];
+        return OnAbort(now, _abort);
     }
 
-    /// <summary>An attempt was not admitted. An overload claims nothing about earlier calls, so it costs no message and no write.</summary>
+    /// <summary>An attempt was not admitted. Every participant remembers a commit, so under overload only one is asked.</summary>
     public Step OnRefusal(TimeSpan now, Verdict verdict)
     {
+        var (refusal, participants) = (verdict.Refusal!, verdict.Ticket.Participants);
         if (verdict.Fault is { } fault)
-            return OnDiagnosis(now, verdict.Ticket.Participants, [fault]);
-        _abort = verdict.Refusal!;
-        if (_abort.Cause == AbortCause.Overloaded)
-            return GiveUp(silent: null);
-        _skipped = [_abort.Participant!.Value];
-        return OnAbort(now, _abort);
+            return OnDiagnosis(now, participants, [fault]);
+        _skipped = refusal.Cause == AbortCause.Overloaded
+            ? [.. Enumerable.Range(0, participants.Length).Where(index => index != verdict.Responsive)]
+            : [refusal.Participant!.Value];
+        return OnAbort(now, refusal);
     }
 
     /// <summary>An attempt was aborted, or could not begin.</summary>
     public Step OnAbort(TimeSpan now, Abort abort)
     {
         _abort = abort;
-        if (!WillRetry(now))
-            return MayShareId ? Lookup(now) : GiveUp(silent: null);
+        if (_phase == Phase.Attempting && IsTransient && now < deadline)
+            return Retry(now);
 
-        // Admission holds the retry until the silent participant responds.
-        _timeouts += abort.Cause == AbortCause.Timeout ? 1 : 0;
-        return Retry(now);
+        // A generated id can be repeated too, as soon as its first call has returned it.
+        var mayShareId = _request.IsRepeatable || _phase == Phase.Asking || abort.Cause == AbortCause.Repeated;
+        if (!mayShareId)
+            return GiveUp(silent: null);
+        _phase = abort.Cause switch
+        {
+            AbortCause.Repeated => Phase.Recalling,
+            AbortCause.Refused when _request.IsRepeatable => Phase.Refused,
+            AbortCause.Overloaded when _phase == Phase.Attempting => Phase.Overloaded,
+            _ => Phase.GivingUp,
+        };
+        return Lookup(now);
     }
 
     /// <summary>Handles the participants' reports, in their order; null for one that has not responded.</summary>
-    /// <remarks>
-    /// The first row that applies decides:
-    /// <code>
-    /// a commit of this request                    Committed, when all results are there or the time is up
-    /// a commit or first refusal of another one    Mismatch
-    /// a refusal of this request                   Aborted
-    /// the attempt was refused, or overloaded      Aborted
-    /// the lookup has asked for barriers           Aborted if one participant confirms; otherwise again, or InDoubt
-    /// a participant is silent, with time left     another lookup, when it responds
-    /// the attempt's outcome is forgotten          Forgotten
-    /// the call only asks                          NotFound; InDoubt if a participant is silent
-    /// the attempt has met a receipt               Forgotten; InDoubt if a participant is silent
-    /// time is left                                another attempt
-    /// no other call can have the id               Aborted
-    /// a participant has responded                 a lookup that asks for barriers
-    /// there was no attempt, or its cause is known Aborted as an overload, which speaks only of this call
-    /// otherwise                                   InDoubt
-    /// </code>
-    /// </remarks>
     public Step OnReceipts(TimeSpan now, IReadOnlyList<ReceiptReport?> reports)
     {
-        var wasCommitted = _isCommitted;
+        var before = _phase;
         var receipts = reports.Select((report, index) => (Index: index, Item: report?.Receipt!)).Where(r => r.Item is not null).ToList();
         foreach (var (index, receipt) in receipts.Where(r => r.Item.Refusal is null && IsOwn(r.Item)))
-            (_results[index], _isCommitted) = (receipt.Result, true);
-        var unheard = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => r.Index).ToList();
-        if (!_isCommitted)
-            return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, unheard, reports.Any(r => r is not null));
+            (_results[index], _phase) = (receipt.Result, Phase.Committed);
+        var silent = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => r.Index).ToList();
+        if (_phase != Phase.Committed)
+            return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, silent, silent.Count < reports.Count);
         _skipped = [];
-        if (unheard is [var silent, ..])
-            return now < deadline ? new Step.Await(silent) : new Step.Committed(_results);
+        if (silent is [var awaited, ..] && before != Phase.Overloaded)
+            return now < deadline ? new Step.Await(awaited) : new Step.Committed(_results);
 
-        // A participant may have reported before a concurrent call reached it.
-        return !wasCommitted && _results.Count < reports.Count ? Lookup(now) : new Step.Committed(_results);
+        // A participant was not asked, or may have reported before a concurrent call reached it.
+        return before != Phase.Committed && _results.Count < reports.Count ? Lookup(now) : new Step.Committed(_results);
     }
 
     /// <summary>Whether a receipt with the request's id is for the same operations.</summary>
@@ -163,19 +176,16 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     protected virtual Step.Lookup Lookup(TimeSpan now)
     {
         var (shortest, longest) = (settings.MinQuestionTime, settings.MaxLookupTime);
-        if (IsAbortCertain)
-            return new(shortest, _request.Key, IsFenced: false, BarrierSeed: null);
-        var isGivingUp = !_isCommitted && _abort is { Cause: not AbortCause.Repeated } && !WillRetry(now);
         var timeout = TimeSpan.FromTicks(Math.Clamp(Remaining(now).Ticks, shortest.Ticks, longest.Ticks));
-        return isGivingUp
-            ? new(ExponentialBackoff.After(_barrierLookups++, shortest, timeout), _request.Key, IsFenced: true, _request.Timestamp)
-            {
-                Skipped = _skipped,
-            }
-            : new(timeout, _request.Key, IsFenced: _isCommitted || MayShareId, BarrierSeed: null);
+        Step.Lookup lookup = _phase switch
+        {
+            Phase.Refused or Phase.Overloaded => new(shortest, _request.Key, IsFenced: false, BarrierSeed: null),
+            Phase.GivingUp =>
+                new(ExponentialBackoff.After(_barrierLookups++, shortest, timeout), _request.Key, IsFenced: true, _request.Timestamp),
+            _ => new(timeout, _request.Key, IsFenced: true, BarrierSeed: null),
+        };
+        return lookup with { Skipped = _skipped, IsForOverload = _phase == Phase.Overloaded };
     }
-
-    private bool WillRetry(TimeSpan now) => IsTransient && _mayRetry && now < deadline;
 
     private Step FirstOutcomeIn(List<(int Index, Receipt Item)> receipts)
     {
@@ -187,53 +197,36 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         return IsOwn(first) ? outcome : new Step.Mismatch(outcome);
     }
 
-    private Step WithoutReceipt(TimeSpan now, List<int> unheard, bool hasAnyResponded)
+    private Step WithoutReceipt(TimeSpan now, List<int> silent, bool hasAnyResponded) => _phase switch
     {
-        var silent = unheard.Cast<int?>().FirstOrDefault();
-        if (IsAbortCertain)
-            return GiveUp(silent);
-        if (_barrierLookups > 0 && (hasAnyResponded || _canNobodyVote))
-            return GiveUp(silent);
-        if (now < deadline && unheard.Except(_skipped).ToList() is [var awaited, ..])
-            return new Step.Await(awaited);
-        if (_isForgotten)
-            return new Step.Forgotten();
-        if (_abort is null)
-            return silent is null ? new Step.NotFound() : new Step.InDoubt();
-        if (_abort.Cause == AbortCause.Repeated)
-            return silent is null ? new Step.Forgotten() : new Step.InDoubt();
-        if (WillRetry(now))
-            return Retry(now);
-        if (!MayShareId)
-            return GiveUp(silent);
-        if (hasAnyResponded)
-            return Lookup(now);
-        if (_skipped.IsEmpty || (_hasAttempted && _abort.Cause == AbortCause.Timeout))
-            return new Step.InDoubt();
-        _abort = _abort with { Cause = AbortCause.Overloaded };
-        return GiveUp(silent);
-    }
+        Phase.Refused => new Step.Aborted(_abort!),
+        Phase.Overloaded when hasAnyResponded => new Step.Aborted(_abort! with { Reason = ExplainOwn(_abort) }),
+        Phase.Overloaded => new Step.InDoubt(_abort),
+        Phase.GivingUp when hasAnyResponded => GiveUp(silent.Cast<int?>().FirstOrDefault()),
+        _ when now < deadline && silent.Except(_skipped).ToList() is [var awaited, ..] => new Step.Await(awaited),
+        Phase.GivingUp => new Step.InDoubt(_abort),
+        _ when silent.Count > 0 => new Step.InDoubt(),
+        Phase.Recalling => new Step.Forgotten(),
+        _ => new Step.NotFound(),
+    };
 
     private Step.Aborted GiveUp(int? silent)
     {
-        Invariant.Require(_abort is not null && !_isCommitted, "only an aborted attempt ends a call as aborted");
-        if (IsTransient)
-        {
-            // The deadline often cuts the last attempt short, whose reason then hides why the others have failed.
-            var reason = _abort.Cause == AbortCause.Conflict || _lastConflict is null
-                ? _abort.Reason
-                : $"{_abort.Reason}; in an earlier attempt, {_lastConflict}";
-            return new(new Abort(AbortCause.Timeout, _skipped.IsEmpty ? silent ?? _abort.Participant : _abort.Participant, reason));
-        }
+        Invariant.Require(_abort is not null && _phase != Phase.Committed, "only an aborted attempt ends a call as aborted");
+        if (!IsTransient)
+            return new(_abort);
 
-        var isPartial = _abort.Cause == AbortCause.Overloaded && MayShareId;
-        return new(isPartial ? _abort with { Reason = $"{_abort.Reason.TrimEnd('.')}. {OnlyThisCall}" } : _abort);
+        // The deadline often cuts the last attempt short, whose reason then hides why the others have failed.
+        var reason = _abort.Cause == AbortCause.Conflict || _lastConflict is null
+            ? _abort.Reason
+            : $"{_abort.Reason}; in an earlier attempt, {_lastConflict}";
+        return new(new Abort(AbortCause.Timeout, _skipped.IsEmpty ? silent ?? _abort.Participant : _abort.Participant, reason));
     }
 
     // The first retries wait in the queues. The pause is for a resource that refuses instead of waiting.
     private Step.Attempt Retry(TimeSpan now)
     {
-        Invariant.Require(_abort is not null && !_isCommitted, "an attempt follows only an aborted one");
+        _timeouts += _abort!.Cause == AbortCause.Timeout ? 1 : 0;
         var pause = ++_retries < 3 ? TimeSpan.Zero : ExponentialBackoff.After(_retries - 3, settings.WoundDelay, settings.RetryInterval);
         return NextAttempt(pause < Remaining(now) ? pause : Remaining(now));
     }

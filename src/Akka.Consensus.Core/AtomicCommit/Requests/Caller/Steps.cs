@@ -25,6 +25,9 @@ internal abstract record Step
         /// <summary>The positions of the participants that are not asked, and count as silent. A question would only harm them.</summary>
         public IReadOnlyCollection<int> Skipped { get; init; } = [];
 
+        /// <summary>Whether it counts against <see cref="CommitSettings.MaxOverloadLookups"/>. Without a turn, nobody responds.</summary>
+        public bool IsForOverload { get; init; }
+
         public GetReceipt ToQuestion(ClientId client, long number, string participant) =>
             new(client, number, participant, Key, IsFenced, BarrierSeed);
     }
@@ -39,7 +42,8 @@ internal abstract record Step
     public sealed record Aborted(Abort Abort) : Step;
 
     /// <summary>The request may have been committed, or may still be.</summary>
-    public sealed record InDoubt : Step;
+    /// <param name="OwnAbort">Why this call has had no effect, if only earlier calls are in doubt.</param>
+    public sealed record InDoubt(Abort? OwnAbort = null) : Step;
 
     /// <summary>The outcome of the last attempt is lost.</summary>
     public sealed record Forgotten : Step;
