@@ -61,11 +61,15 @@ internal static class RequestMapping
         Result = ToProto(receipt.Result),
         IsRefused = receipt.Refusal is not null,
         Refusal = receipt.Refusal ?? "",
+        HasShortLivedResult = receipt.HasShortLivedResult,
     };
 
     [return: NotNullIfNotNull(nameof(receipt))]
     public static Receipt? FromProto(Proto.Receipt? receipt) => receipt is null ? null : new(FromProto(receipt.Key), receipt.Digest,
-        receipt.IsRepeatable, TimeSpan.FromTicks(receipt.AtTicks), FromProto(receipt.Result), receipt.IsRefused ? receipt.Refusal : null);
+        receipt.IsRepeatable, TimeSpan.FromTicks(receipt.AtTicks), FromProto(receipt.Result), receipt.IsRefused ? receipt.Refusal : null)
+    {
+        HasShortLivedResult = receipt.HasShortLivedResult,
+    };
 
     public static Proto.RequestBarrier ToProto(RequestBarrier barrier) =>
         new() { Key = ToProto(barrier.Key), Token = barrier.Token, AtTicks = barrier.At.Ticks };

@@ -17,6 +17,7 @@ public sealed class ExecutionSpec
 
     [Theory]
     [InlineData("only asks", "commit commit", InTime, "Committed 2")]
+    [InlineData("only asks", "commit dropped", InTime, "Committed 1")]
     [InlineData("only asks", "commit none", InTime, "Lookup")]
     [InlineData("only asks", "commit silent", InTime, "Await 1")]
     [InlineData("only asks", "commit silent", Late, "Committed 1")]
@@ -112,6 +113,7 @@ public sealed class ExecutionSpec
         return report is "silent" or "skipped" ? null : new ReceiptReport(new ClientId("c"), 1, report switch
         {
             "commit" => commit,
+            "dropped" => commit with { Result = Receipt.DroppedResult },
             "refusal" => commit with { Refusal = "no" },
             "foreign" => commit with { Digest = 2 },
             _ => null,

@@ -66,19 +66,40 @@ public sealed class ReceiptsSpec
         Assert.Equal(results, Assert.IsType<Step.Committed>(last).Results.Count);
     }
 
+    [Theory]
+    [InlineData(Vote.ReadOnly, false, 63)]
+    [InlineData(Vote.ReadOnly, true, 200)]
+    [InlineData(Vote.Yes, false, 200)]
+    public void Only_reads_without_an_id_should_lose_their_results_early_and_none_its_commit(Vote vote, bool hasId, int results)
+    {
+        var (entity, result) = (NewEntity(Settings), new Operation(1, "", new Value(new byte[16 * 1024])));
+        for (var key = 0u; key < 200; key++)
+        {
+            Attempt(entity, key, TimeSpan.FromSeconds(key), hasId, vote, result);
+            var checkpoint = entity.CreateCheckpoint();
+            entity = NewEntity(Settings);
+            entity.Recover(checkpoint);
+        }
+
+        Assert.Equal(results, entity.Receipts.Items.Count(receipt => receipt.Result == result));
+        Assert.Equal(result, entity.Receipts.Find(199)!.Result);
+        Assert.Equal(AbortCause.Repeated, Attempt(entity, 0, TimeSpan.FromSeconds(200)));
+    }
+
     private static Receipt ReceiptOf(uint key) => new(key, 0, IsRepeatable: true, TimeSpan.Zero, Result: null, Refusal: null);
 
     private static ParticipantRole NewEntity(CommitSettings settings) => new("p1", settings, isOneJournal: true);
 
     /// <summary>Commits an attempt, or returns the cause of the entity's no.</summary>
-    private AbortCause Attempt(ParticipantRole entity, uint key, TimeSpan now, bool isRepeatable = true)
+    private AbortCause Attempt(ParticipantRole entity, uint key, TimeSpan now, bool isRepeatable = true, Vote vote = Vote.Yes,
+        Operation? result = null)
     {
         var (id, effects) = (new TransactionId($"t{++_serial}"), new Effects());
         var attempt = new Transaction(id, _serial, CommitProtocol.TwoPhase, Voter.Node, ["p1"], [], _serial);
         entity.Receive(now, Voter, new Prepare(attempt, Operation.None, new RequestTag(key, 0, _serial, isRepeatable)), effects);
-        entity.Answer(now, id, Vote.Yes, reason: null, effects);
+        entity.Answer(now, id, vote, reason: null, effects, result: result);
         var voted = effects.Items.Select(effect => effect.Message).OfType<Voted>().Single();
-        entity.Receive(now, Voter, new Decide(attempt, voted.Vote == Vote.Yes ? Decision.Commit : Decision.Abort), effects);
+        entity.Receive(now, Voter, new Decide(attempt, voted.Vote != Vote.No ? Decision.Commit : Decision.Abort), effects);
         entity.Receive(now, Voter, new Forget(id), effects);
         return voted.Detail!.Cause;
     }

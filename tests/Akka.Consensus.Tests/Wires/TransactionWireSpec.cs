@@ -148,6 +148,10 @@ public sealed class TransactionWireSpec : IDisposable
         new Refused(Id, -1, Serial, "why") { At = Receipt.At },
         new ParticipantCheckpoint([], [new TransactionResult(Id, -1, Serial, Decision.Commit) { At = Receipt.At }], [], []),
         new ParticipantCheckpoint([], [], [], []) { Marks = [new(7, Receipt.At)], DeletedUpTo = 3 },
+        new ParticipantCheckpoint([], [], [], [])
+        {
+            Receipts = [Receipt with { HasShortLivedResult = true }, Receipt with { Result = Receipt.DroppedResult }],
+        },
         new VotesEnded("name", Serial, Decision.Abort, "why"),
         new VotesEnded("name", Serial, Decision.Commit, null),
         new VotesEnded("name", Serial, null, null),

@@ -39,7 +39,7 @@ internal sealed class TransactionResults(ExtendedActorSystem system, ImmutableAr
         if (!results.TryGetValue(index, out var written))
         {
             throw new InvalidOperationException($"The transaction is committed, but the result of {participants[index]} is not known. "
-                + "That participant did not respond in time, or has forgotten the id.");
+                + "That participant did not respond in time, or no longer keeps the result.");
         }
 
         return (written is null ? null : Operations.Read(system, written)) switch

@@ -163,10 +163,10 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
             return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, silent, silent.Count < reports.Count);
         _skipped = [];
         if (silent is [var awaited, ..] && before != Phase.Overloaded)
-            return now < deadline ? new Step.Await(awaited) : new Step.Committed(_results);
+            return now < deadline ? new Step.Await(awaited) : CommitOf(_results);
 
         // A participant was not asked, or may have reported before a concurrent call reached it.
-        return before != Phase.Committed && _results.Count < reports.Count ? Lookup(now) : new Step.Committed(_results);
+        return before != Phase.Committed && _results.Count < reports.Count ? Lookup(now) : CommitOf(_results);
     }
 
     /// <summary>Whether a receipt with the request's id is for the same operations.</summary>
@@ -187,13 +187,16 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         return lookup with { Skipped = _skipped, IsForOverload = _phase == Phase.Overloaded };
     }
 
+    private static Step.Committed CommitOf(IReadOnlyDictionary<int, Operation?> results) =>
+        new(results.Where(result => result.Value != Receipt.DroppedResult).ToDictionary());
+
     private Step FirstOutcomeIn(List<(int Index, Receipt Item)> receipts)
     {
         var (index, first) = receipts.MinBy(r => (r.Item.Refusal is not null, r.Item.At));
         var commits = receipts.Where(r => r.Item.Digest == first.Digest && r.Item.Refusal is null);
         Step outcome = first.Refusal is { } reason
             ? new Step.Aborted(new Abort(AbortCause.Refused, index, reason) { Value = first.Result })
-            : new Step.Committed(commits.ToDictionary(r => r.Index, r => r.Item.Result));
+            : CommitOf(commits.ToDictionary(r => r.Index, r => r.Item.Result));
         return IsOwn(first) ? outcome : new Step.Mismatch(outcome);
     }
 

@@ -9,6 +9,12 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 /// <param name="Refusal">The reason for the refusal; null for a commit.</param>
 internal sealed record Receipt(UInt128 Key, ulong Digest, bool IsRepeatable, TimeSpan At, Operation? Result, string? Refusal)
 {
+    /// <summary>Stands for a result that is no longer kept. No serializer reads it, so 0.7 cannot take it for a null.</summary>
+    public static Operation DroppedResult { get; } = Operation.None with { Serializer = int.MaxValue, Manifest = "dropped" };
+
+    /// <summary>Whether it has the result of a read with a generated id, which only its own call is likely to want.</summary>
+    public bool HasShortLivedResult { get; init; }
+
     /// <summary>About the stored size, in bytes.</summary>
     public int Size => 48 + (Result is null ? 0 : 16 + Result.Manifest.Length + Result.Content.Length) + (Refusal?.Length ?? 0);
 }
@@ -20,10 +26,12 @@ internal sealed record Receipt(UInt128 Key, ulong Digest, bool IsRepeatable, Tim
 internal class Receipts(CommitSettings settings)
 {
     private const int MinUnrepeatableBytes = 1024 * 1024;
+    private const int MaxShortLivedBytes = 1024 * 1024;
 
     private readonly Dictionary<UInt128, Receipt> _byKey = [];
     private readonly Pool _repeatable = new();
     private readonly Pool _others = new();
+    private readonly Pool _shortLived = new();
 
     // Ordered by time, so that a receipt from a clock that was far ahead does not keep all later ones.
     private sealed class Pool : PriorityQueue<Receipt, TimeSpan>
@@ -34,12 +42,13 @@ internal class Receipts(CommitSettings settings)
     public int Count => _byKey.Count;
 
     /// <summary>Whether <see cref="ExpireExcess"/> will have something to drop.</summary>
-    public bool HasExcess => Math.Max(_repeatable.Bytes, _others.Bytes) > MinBytes;
+    public bool HasExcess => Math.Max(_repeatable.Bytes, _others.Bytes + _shortLived.Bytes) > MinBytes;
+
+    private Pool[] Pools => [_repeatable, _others, _shortLived];
 
     private long MinBytes => Math.Min(settings.MinReceiptBytes, settings.MaxReceiptBytes / 2);
 
-    public IEnumerable<Receipt> Items =>
-        _repeatable.UnorderedItems.Concat(_others.UnorderedItems).Select(item => item.Element).Where(IsCurrent);
+    public IEnumerable<Receipt> Items => Pools.SelectMany(pool => pool.UnorderedItems).Select(item => item.Element).Where(IsCurrent);
 
     public Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key);
 
@@ -60,9 +69,12 @@ internal class Receipts(CommitSettings settings)
     public void Restore(IEnumerable<Receipt> kept)
     {
         _byKey.Clear();
-        _repeatable.Clear();
-        _others.Clear();
-        _repeatable.Bytes = _others.Bytes = 0;
+        foreach (var pool in Pools)
+        {
+            pool.Clear();
+            pool.Bytes = 0;
+        }
+
         foreach (var receipt in kept)
             Restore(receipt);
     }
@@ -71,21 +83,21 @@ internal class Receipts(CommitSettings settings)
     public void ExpireExcess(TimeSpan wallClock)
     {
         DropExpired(_repeatable, wallClock);
+        DropShortLivedResults(wallClock);
         DropExpired(_others, wallClock);
     }
 
     public void TrimExcess()
     {
         _byKey.TrimExcess();
-        _repeatable.TrimExcess();
-        _others.TrimExcess();
+        Array.ForEach(Pools, pool => pool.TrimExcess());
     }
 
     protected virtual bool HasExpired(Receipt receipt, TimeSpan wallClock) => wallClock - receipt.At > settings.IdRetention;
 
     private void Restore(Receipt receipt)
     {
-        var pool = receipt.IsRepeatable ? _repeatable : _others;
+        var pool = receipt.IsRepeatable ? _repeatable : receipt.HasShortLivedResult ? _shortLived : _others;
         _byKey[receipt.Key] = receipt;
         pool.Enqueue(receipt, receipt.At);
         pool.Bytes += receipt.Size;
@@ -94,10 +106,24 @@ internal class Receipts(CommitSettings settings)
     private void Expire(TimeSpan wallClock)
     {
         DropExpired(_repeatable, wallClock);
+        DropShortLivedResults(wallClock);
         var room = Math.Max(MinUnrepeatableBytes, settings.MaxReceiptBytes - _repeatable.Bytes);
-        while (_others.Bytes > room || (_others.Count > 0 && HasExpired(_others.Peek(), wallClock)))
+        while (IsOver(_others, room, wallClock))
             DropOldest(_others);
     }
+
+    /// <summary>The ids stay, because other participants may have written, and this one could otherwise deny their commit.</summary>
+    private void DropShortLivedResults(TimeSpan wallClock)
+    {
+        while (IsOver(_shortLived, MaxShortLivedBytes, wallClock))
+        {
+            if (DropOldest(_shortLived) is { } read)
+                Restore(read with { Result = Receipt.DroppedResult, HasShortLivedResult = false });
+        }
+    }
+
+    private bool IsOver(Pool pool, long limit, TimeSpan wallClock) =>
+        pool.Bytes > limit || (pool.Count > 0 && HasExpired(pool.Peek(), wallClock));
 
     private void DropExpired(Pool pool, TimeSpan wallClock)
     {
@@ -105,12 +131,12 @@ internal class Receipts(CommitSettings settings)
             DropOldest(pool);
     }
 
-    private void DropOldest(Pool pool)
+    /// <returns>Null if a later receipt had replaced it.</returns>
+    private Receipt? DropOldest(Pool pool)
     {
         var oldest = pool.Dequeue();
         pool.Bytes -= oldest.Size;
-        if (IsCurrent(oldest))
-            _byKey.Remove(oldest.Key);
+        return IsCurrent(oldest) && _byKey.Remove(oldest.Key) ? oldest : null;
     }
 
     // A replay can meet an id again that had expired in between.

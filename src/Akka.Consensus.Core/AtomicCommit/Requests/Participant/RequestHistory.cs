@@ -23,7 +23,10 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
     private Receipts Receipts => role.Receipts;
 
     public static Receipt ReceiptOf(Branch branch, TimeSpan at, string? refusal) =>
-        new(branch.Request!.Key, branch.Request.Digest, branch.Request.IsRepeatable, at, branch.Detail?.Result, refusal);
+        new(branch.Request!.Key, branch.Request.Digest, branch.Request.IsRepeatable, at, branch.Detail?.Result, refusal)
+        {
+            HasShortLivedResult = branch is { IsReadOnly: true, Request.IsRepeatable: false, Detail.Result: not null },
+        };
 
     /// <summary>Why an attempt must not reach the application; null if it may.</summary>
     public (AbortCause Cause, string Reason, long Barrier)? FindObjection(TimeSpan now, RequestTag request)
