@@ -7,7 +7,7 @@ namespace Akka.Consensus.Bank.Members;
 
 /// <summary>The calls that arrived or ended while the load was measured. The times are in milliseconds.</summary>
 internal sealed record OpenLoadResult(int Arrived, int Succeeded, int Refused, int Failed, double SuccessP50, double RefusalP50,
-    double RefusalP99, bool IsSessionLost);
+    double RefusalP99, bool IsSessionLost, int InDoubt);
 
 /// <summary>Calls that arrive at a fixed rate, whether or not the earlier ones have ended. None is repeated.</summary>
 /// <remarks>It never rethrows a failure, because so many exceptions would take the processor from the system under test.</remarks>
@@ -30,6 +30,9 @@ internal sealed class OpenLoad(int callers, Func<AkkaBank, Task<OpenLoad.Outcome
 
         /// <summary>Failed for overload, before its timeout.</summary>
         Refused,
+
+        /// <summary>Had no effect, but could not ask for an earlier outcome of its id.</summary>
+        InDoubt,
 
         Failed,
     }
@@ -61,7 +64,7 @@ internal sealed class OpenLoad(int callers, Func<AkkaBank, Task<OpenLoad.Outcome
         var times = ends.OrderBy(end => end.Ms).ToLookup(end => end.Outcome, end => end.Ms);
         return new OpenLoadResult(arrived, times[Outcome.Succeeded].Count(), times[Outcome.Refused].Count(), times[Outcome.Failed].Count(),
             Quantile(Outcome.Succeeded, 0.5), Quantile(Outcome.Refused, 0.5), Quantile(Outcome.Refused, 0.99),
-            bystander.State == LockState.Lost);
+            bystander.State == LockState.Lost, times[Outcome.InDoubt].Count());
 
         double Quantile(Outcome of, double share) => times[of].ElementAtOrDefault((int)Math.Ceiling(share * times[of].Count()) - 1);
 
@@ -121,6 +124,7 @@ internal sealed class OpenLoad(int callers, Func<AkkaBank, Task<OpenLoad.Outcome
         {
             Committed => Outcome.Succeeded,
             Aborted { Kind: AbortKind.Overloaded } => Outcome.Refused,
+            InDoubt { Reason: not null } => Outcome.InDoubt,
             _ => Outcome.Failed,
         };
     }
