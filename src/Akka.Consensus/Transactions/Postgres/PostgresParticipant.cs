@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Event;
 
 namespace Akka.Consensus.Transactions.Postgres;
@@ -52,7 +53,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LogLimit _logLimit = LogLimit.Of(Context.System);
@@ -176,8 +177,9 @@ public sealed partial class PostgresParticipant : ParticipantActor
     /// <inheritdoc/>
     protected override void Finish(TransactionId id, object operation, Decision decision)
     {
-        if (!_hasBegun)
-            return; // see GoOn
+        // GoOn repeats this call only for a transaction with a yes vote. One without has not reached the database, and is finished now.
+        if (!_hasBegun && Role.Find(id) is { State: BranchState.Finishing })
+            return;
         if (_preparing.TryGetValue(id, out var abort))
             _ = abort.CancelAsync(); // the decision can only be to abort: the attempt is rolled back when it ends
         else if (_names.TryGetValue(id, out var name))
@@ -211,6 +213,12 @@ public sealed partial class PostgresParticipant : ParticipantActor
         SetOrphans([]);
         base.PostStop();
     }
+
+    /// <summary>
+    /// A query for the key 0 is a caller's probe. An answer would admit its calls, which would hold the keys of other participants while
+    /// this one cannot vote. Other queries need only the journal.
+    /// </summary>
+    private protected override bool Ignores(Core.IMessage message) => !_hasBegun && message is ReceiptQuery query && query.Key == 0;
 
     /// <summary>
     /// Begins when all earlier attempts without a vote are rolled back. If one outlived a new attempt at the same transaction, the next
