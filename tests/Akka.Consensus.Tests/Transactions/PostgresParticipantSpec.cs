@@ -100,6 +100,23 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         Assert.Equal(1, await usable.ExecuteScalarAsync());
     }
 
+    [Theory]
+    [InlineData("NOTIFY sales", "0A000: cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")]
+    [InlineData("SELECT pg_notify('sales', '')", "0A000: cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")]
+    [InlineData("CREATE TEMP TABLE t (x INT)", "0A000: cannot PREPARE a transaction that has operated on temporary objects")]
+    public async Task What_PostgreSQL_cannot_prepare_should_fail_with_its_reason(string sql, string reason)
+    {
+        var participant = Bank().Start(async (transaction, _, _) =>
+        {
+            await ExecuteAsync(transaction, sql);
+            return null;
+        });
+
+        var outcome = Assert.IsType<Aborted>(await node.Begin(new(), (participant, new Move("ada", 1))).ExecuteAsync(Patience));
+
+        Assert.Equal((AbortKind.Failed, reason), (outcome.Kind, outcome.Reason));
+    }
+
     [Fact(DisplayName = "A decision that is made while the database is down should be applied when it is back")]
     public async Task A_decision_should_wait_for_the_database()
     {
