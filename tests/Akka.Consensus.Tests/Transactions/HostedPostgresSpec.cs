@@ -84,7 +84,7 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         await old.StopAsync();
         Assert.IsType<Committed>(await SellAsync(host, "first"));
         Assert.Equal(3, NumberIn(await SellAsync(host, "third")));
-        await new PreparedTransactions(_source, "invoices").BeginIncarnationAsync(CancellationToken.None);
+        await new PreparedTransactions(_source, _source, "invoices").BeginIncarnationAsync(CancellationToken.None);
 
         Assert.Equal(4, NumberIn(await SellAsync(host, "fourth")));
         Assert.Empty(ParticipantProblems.Of(host.System()).Degrading);

@@ -24,7 +24,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         _server = server;
         _database = server.CreateDatabase();
         _source = NpgsqlDataSource.Create(server.ConnectionTo(_database));
-        _prepared = new PreparedTransactions(_source, "orders");
+        _prepared = new PreparedTransactions(_source, _source, "orders");
         server.Execute(_database, "CREATE TABLE t (x INT)");
     }
 
@@ -33,8 +33,8 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Gen.Select(Gen.String[1, 128], Gen.String[1, 128], Gen.String[1, 20], Gen.String[1, 20])
         .SampleSeeded((id, otherId, participant, otherParticipant) =>
         {
-            var name = new PreparedTransactions(_source, participant).NameOf(new(id));
-            var other = new PreparedTransactions(_source, otherParticipant).NameOf(new(otherId));
+            var name = new PreparedTransactions(_source, _source, participant).NameOf(new(id));
+            var other = new PreparedTransactions(_source, _source, otherParticipant).NameOf(new(otherId));
 
             Assert.InRange(Encoding.UTF8.GetByteCount(name), 1, 199);
             Assert.All(name, c => Assert.True(char.IsAsciiLetterOrDigit(c) || c is ':' or '-' or '_' or '.' or '#'));
@@ -83,7 +83,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
     {
         var elsewhere = _server.CreateDatabase();
         await using var source = NpgsqlDataSource.Create(_server.ConnectionTo(elsewhere));
-        var (others, away) = (new PreparedTransactions(_source, "stock"), new PreparedTransactions(source, "orders"));
+        var (others, away) = (new PreparedTransactions(_source, _source, "stock"), new PreparedTransactions(source, source, "orders"));
         await others.BeginIncarnationAsync(CancellationToken.None);
         await away.BeginIncarnationAsync(CancellationToken.None);
         var (mine, theirs, far) = (_prepared.NameOf(new("1")), others.NameOf(new("1")), away.NameOf(new("2")));
@@ -129,7 +129,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
             return null;
         }, CancellationToken.None);
         await isAtIt.Task;
-        var next = new PreparedTransactions(_source, "orders");
+        var next = new PreparedTransactions(_source, _source, "orders");
 
         await next.BeginIncarnationAsync(CancellationToken.None);
         var found = await next.ListAsync(CancellationToken.None);
@@ -160,7 +160,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         var id = new TransactionId("twice");
         var former = _prepared.NameOf(id);
         await PrepareAsync(former);
-        var next = new PreparedTransactions(_source, "orders");
+        var next = new PreparedTransactions(_source, _source, "orders");
         await next.BeginIncarnationAsync(CancellationToken.None);
 
         Assert.Equal(former, next.FindLatest(await next.ListAsync(CancellationToken.None), id));
@@ -196,7 +196,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
             CREATE CONSTRAINT TRIGGER seeing AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION see()
             """);
         await using var source = NpgsqlDataSource.Create($"{_server.ConnectionTo(_database)};Username={user}");
-        var prepared = new PreparedTransactions(source, "tenants");
+        var prepared = new PreparedTransactions(source, source, "tenants");
         await prepared.BeginIncarnationAsync(CancellationToken.None);
         var name = prepared.NameOf(new("1"));
 

@@ -27,7 +27,7 @@ internal sealed class SqlBank : IAsyncDisposable
     /// <summary>The persistence id of the participant, and the name of its actor.</summary>
     public string Name => $"bank-{_database}";
 
-    public PreparedTransactions Prepared => new(Source, Name);
+    public PreparedTransactions Prepared => new(Source, Source, Name);
 
     public NpgsqlDataSource Source { get; }
 

@@ -39,16 +39,16 @@ internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperati
 /// operation, the participant votes no and says so. An operation may begin with <c>SET TRANSACTION ISOLATION LEVEL</c>, and may take
 /// another role with <c>SET LOCAL ROLE</c>.
 /// </para>
-/// <para>Uses up to 20 connections at a time, 4 of them reserved for decisions. Tested with Npgsql on PostgreSQL 15.</para>
+/// <para>
+/// Operations use up to 16 connections of the data source. For decisions, the participant opens up to 4 more, outside that pool. Tested
+/// with Npgsql on PostgreSQL 15.
+/// </para>
 /// </remarks>
 [SuppressMessage("Design", "CA1001",
     Justification = "Nothing has a timer, or is waited for by its handle; and what is under way may outlive the actor.")]
 public sealed partial class PostgresParticipant : ParticipantActor
 {
-    // An operation that is being prepared may wait for rows that only the end of another transaction releases. So there are separate
-    // connections to end transactions.
-    private const int MaxPreparing = 16;
-    private const int MaxEnding = 4;
+    internal const int MaxPreparing = 16;
     private const int MaxReasonLength = 500;
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
@@ -57,7 +57,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LogLimit _logLimit = LogLimit.Of(Context.System);
-    private readonly DbDataSource _database;
+    private readonly ReservedPool _reserved;
     private readonly SqlOperation _execute;
     private readonly PreparedTransactions _prepared;
     private readonly Dictionary<TransactionId, CancellationTokenSource> _preparing = [];
@@ -65,7 +65,6 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private readonly HashSet<string> _undoing = [];
     private readonly HashSet<string> _mustBePrepared = [];
     private readonly SemaphoreSlim _preparers = new(MaxPreparing);
-    private readonly SemaphoreSlim _enders = new(MaxEnding);
     private readonly CancellationTokenSource _stopping = new();
     private bool _hasBegun;
 
@@ -79,9 +78,9 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private PostgresParticipant(string persistenceId, DbDataSource database, SqlOperation execute)
     {
         PersistenceId = persistenceId;
-        _database = database;
+        _reserved = new ReservedPool(database, WarnOfSharedPool);
         _execute = execute;
-        _prepared = new PreparedTransactions(database, persistenceId);
+        _prepared = new PreparedTransactions(database, _reserved, persistenceId);
         OwnRecovery.State = _incarnations;
     }
 
@@ -134,7 +133,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         InBackground(() => UntilDoneAsync("begin", async () =>
         {
             await _prepared.BeginIncarnationAsync(_stopping.Token).ConfigureAwait(false);
-            return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_database, _stopping.Token).ConfigureAwait(false),
+            return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_reserved, _stopping.Token).ConfigureAwait(false),
                 Found: await _prepared.ListAsync(_stopping.Token).ConfigureAwait(false));
         }), begun => ConfirmJournal(begun.Found, () =>
         {
@@ -210,6 +209,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         foreach (var abort in _preparing.Values)
             _ = abort.CancelAsync();
         _ = _stopping.CancelAsync();
+        _reserved.Dispose();
         SetOrphans([]);
         base.PostStop();
     }
@@ -335,23 +335,21 @@ public sealed partial class PostgresParticipant : ParticipantActor
         var mayBeLost = _mustBePrepared.Remove(name) && decision == Decision.Commit;
         InBackground(() => UntilDoneAsync($"{(decision == Decision.Commit ? "commit" : "roll back")} '{name}'", async () =>
         {
-            await _enders.WaitAsync(_stopping.Token).ConfigureAwait(false);
-            try
-            {
-                // A retry finds nothing both after a lost response and after a failover. Only a check before the commit tells them apart.
-                mayBeLost = mayBeLost && await _prepared.IsMissingAsync(name, _stopping.Token).ConfigureAwait(false);
-                return await _prepared.EndAsync(name, decision, _stopping.Token).ConfigureAwait(false);
-            }
-            finally
-            {
-                _enders.Release();
-            }
+            // A retry finds nothing both after a lost response and after a failover. Only a check before the commit tells them apart.
+            mayBeLost = mayBeLost && await _prepared.IsMissingAsync(name, _stopping.Token).ConfigureAwait(false);
+            return await _prepared.EndAsync(name, decision, _stopping.Token).ConfigureAwait(false);
         }), wasThere =>
         {
             if (mayBeLost && !wasThere)
                 ReportMissing(name);
             then();
         });
+    }
+
+    private void WarnOfSharedPool(string advice)
+    {
+        if (_logLimit.TryPass("shared pool", PersistenceId))
+            _log.Warning("{0} has no reserved connection, so an exhausted pool can block its commits. {1}", PersistenceId, advice);
     }
 
     private void ReportMissing(string transaction)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using System.Runtime.InteropServices;
@@ -34,7 +35,10 @@ internal readonly record struct Preparation(string? Refusal, bool MayBeLeft, Abo
 /// earlier incarnation can prepare anything.
 /// </para>
 /// </remarks>
-internal sealed class PreparedTransactions(DbDataSource database, string participant)
+/// <param name="shared">The connections for operations, which may wait for the rows of a prepared transaction.</param>
+/// <param name="reserved">The connections for all other statements.</param>
+/// <param name="participant">The participant's persistence id.</param>
+internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource reserved, string participant)
 {
     public const string Superseded = "another life of this participant has begun";
 
@@ -94,7 +98,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     /// <exception cref="InvalidOperationException">The connection does not keep its session.</exception>
     public async Task BeginIncarnationAsync(CancellationToken cancellation)
     {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             if (await ScalarAsync(connection, "SELECT to_regclass('akka_consensus_participant')::text",
@@ -138,10 +142,10 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         var attempt = new Attempt(name, operation);
         try
         {
-            var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+            var connection = await shared.OpenConnectionAsync(cancellation).ConfigureAwait(false);
             await using (connection.ConfigureAwait(false))
             {
-                await ScalarAsync(connection, $"SELECT pg_advisory_lock_shared({LockKey})", cancellation).ConfigureAwait(false);
+                await LockAsync(connection, cancellation).ConfigureAwait(false);
                 Preparation preparation;
                 try
                 {
@@ -173,7 +177,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     /// <exception cref="DbException">The database cannot be reached.</exception>
     public async Task<bool> HasSuccessorAsync(CancellationToken cancellation)
     {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
             return await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
     }
@@ -255,6 +259,24 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     }
 
     /// <summary>
+    /// Takes the advisory lock of an attempt. After a restart of the server, this first statement may find its pooled connection closed.
+    /// Npgsql then clears the pool, so one retry is enough.
+    /// </summary>
+    private async Task LockAsync(DbConnection connection, CancellationToken cancellation)
+    {
+        var take = $"SELECT pg_advisory_lock_shared({LockKey})";
+        try
+        {
+            await ScalarAsync(connection, take, cancellation).ConfigureAwait(false);
+        }
+        catch (DbException) when (connection.State == ConnectionState.Closed)
+        {
+            await connection.OpenAsync(cancellation).ConfigureAwait(false);
+            await ScalarAsync(connection, take, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
     /// Releases the advisory lock of an attempt. If the session cannot be reached, it has ended or will end, and its lock with it: such a
     /// connection does not return to the pool.
     /// </summary>
@@ -277,7 +299,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     /// <exception cref="DbException">The database cannot be reached, or cannot do it now.</exception>
     public async Task<bool> EndAsync(string name, Decision decision, CancellationToken cancellation)
     {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             try
@@ -297,7 +319,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     /// <exception cref="DbException">The database cannot be reached.</exception>
     public async Task<bool> IsMissingAsync(string name, CancellationToken cancellation)
     {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             var find = $"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'";
@@ -310,7 +332,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     /// <exception cref="DbException">The database cannot be reached.</exception>
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation)
     {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             var found = await ScalarAsync(connection,

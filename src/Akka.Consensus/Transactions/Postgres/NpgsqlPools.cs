@@ -1,0 +1,48 @@
+using System.Data.Common;
+using System.Reflection;
+
+namespace Akka.Consensus.Transactions.Postgres;
+
+/// <summary>Gives an <c>NpgsqlDataSource</c> a second connection pool.</summary>
+/// <remarks>
+/// Npgsql has no public API for this. Its connection string lacks the password, and <c>CloneWith</c> skips the connection initializer,
+/// which may set the role or the search path. So this class passes the internal configuration to a new data source, as Npgsql itself does
+/// for each host of a connection string.
+/// </remarks>
+internal static class NpgsqlPools
+{
+    private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const string SessionTarget = "Target Session Attributes";
+
+    /// <summary>Creates a data source that connects like the given one, and does not close its last connection for being idle.</summary>
+    /// <returns>Null for a data source of another kind, or of a version of Npgsql with other internals.</returns>
+    public static DbDataSource? TryCopy(DbDataSource source, int size)
+    {
+        var type = source.GetType();
+        var hasSeveralHosts = type.Name.Contains("MultiHost", StringComparison.Ordinal);
+        if (type.Assembly.GetType(hasSeveralHosts ? "Npgsql.NpgsqlMultiHostDataSource" : "Npgsql.PoolingDataSource") is not { } pool
+            || type.GetProperty("Settings", Members)?.GetValue(source) is not DbConnectionStringBuilder given
+            || type.GetProperty("Configuration", Members)?.GetValue(source) is not { } configuration)
+            return null;
+
+        try
+        {
+            var settings = (DbConnectionStringBuilder)Create(given.GetType(), given.ConnectionString);
+            if (given.TryGetValue(SessionTarget, out var target) && target is string { Length: > 0 })
+                settings[SessionTarget] = target; // WithTargetSession leaves it out of the connection string
+            if (settings.ContainsKey("Multiplexing"))
+                settings["Multiplexing"] = false;
+            settings["Pooling"] = true;
+            settings["Minimum Pool Size"] = 1;
+            settings["Maximum Pool Size"] = size;
+            return (DbDataSource)Create(pool, settings, configuration);
+        }
+        catch (Exception changed) when (changed is MissingMethodException or TargetInvocationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private static object Create(Type type, params object[] arguments) =>
+        Activator.CreateInstance(type, Members | BindingFlags.OptionalParamBinding, binder: null, arguments, culture: null)!;
+}
