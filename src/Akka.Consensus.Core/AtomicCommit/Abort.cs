@@ -9,8 +9,15 @@ internal sealed record Abort(AbortCause Cause, int? Participant, string Reason)
     /// <summary>Begins the reason of every abort at a deadline, in all releases.</summary>
     public const string NoVote = "no vote in time from ";
 
+    /// <summary>Begins each reason of <see cref="TooOldFor"/>.</summary>
+    public const string TooOld = "A participant treats this transaction of voter ";
+
     /// <summary>The value of the participant's refusal; null for none.</summary>
     public Operation? Value { get; init; }
+
+    /// <summary>The reason if a participant may have forgotten the transaction. Its name is last, because long reasons are cut.</summary>
+    public static string TooOldFor(string participant, Transaction transaction) => $"{TooOld}{transaction.Coordinator} as expired. "
+        + $"If this repeats, a new group has reused that id. Bootstrap the group with new node ids. The participant is {participant}.";
 
     /// <summary>Voters store only the reason, so a missing vote is recognized by its text.</summary>
     public static Abort Of(Transaction transaction, Outcome outcome)

@@ -192,8 +192,9 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// <summary>Whether a vote of ballot 0 that these acceptors have accepted is chosen.</summary>
     protected virtual bool IsChosen(Quorum quorum, IReadOnlySet<NodeId> voters) => quorum.IsPhase2(voters);
 
-    /// <summary>The value to propose for a participant without a vote.</summary>
-    protected virtual Value ValueWithoutVote(string participant) => VoteValue.ToAbort(NoVoteFrom([participant]));
+    /// <summary>The value to propose for a participant without a vote. If another has cut the wait short, that one is named.</summary>
+    protected virtual Value ValueWithoutVote(string participant) => VoteValue.ToAbort(
+        _participantsThatForgot.Min is { } forgetful ? Abort.TooOldFor(forgetful, Transaction) : NoVoteFrom([participant]));
 
     /// <inheritdoc/>
     protected override bool HasVoted(string participant) =>

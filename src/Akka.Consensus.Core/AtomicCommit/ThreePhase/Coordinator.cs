@@ -68,7 +68,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
             case Unknown when Transaction.Participants.Contains(from.Name):
                 // A participant remembers a commit until this coordinator lets it forget. So a transaction that it has forgotten was
                 // aborted, or never prepared.
-                Abort(now, $"{from.Name} may have forgotten it: it came too late", effects);
+                Abort(now, AtomicCommit.Abort.TooOldFor(from.Name, Transaction), effects);
                 break;
             case Acknowledged acknowledged:
                 Follow(now, acknowledged.Decision, effects);

@@ -52,7 +52,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
                 OnVote(now, from.Name, voted, effects);
                 break;
             case Unknown when _unvoted.Contains(from.Name):
-                Decide(now, AtomicCommit.Decision.Abort, $"{from.Name} may have forgotten it: it came too late", effects);
+                Decide(now, AtomicCommit.Decision.Abort, Abort.TooOldFor(from.Name, Transaction), effects);
                 break;
             case NeedDecision:
                 SendUndecided(from, effects);

@@ -3,7 +3,10 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Why a transaction was aborted.</summary>
 public enum AbortKind
 {
-    /// <summary>A voter stopped, or the cause is no longer known. Never from <see cref="IAtomicTransaction.ExecuteAsync"/>.</summary>
+    /// <summary>
+    /// A voter stopped, a participant treats the transaction as expired, or the cause is no longer known. Never from
+    /// <see cref="IAtomicTransaction.ExecuteAsync"/>.
+    /// </summary>
     Interrupted,
 
     /// <summary>A participant voted no. A repeat with the same id is refused too.</summary>

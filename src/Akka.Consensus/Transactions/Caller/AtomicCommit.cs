@@ -110,6 +110,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         try
         {
             var outcome = await call().ConfigureAwait(false);
+            WarnIfTooOld(outcome);
             label = outcome.Label;
             if (outcome is Aborted { Kind: AbortKind.Overloaded } refused)
                 ReportOverload(refused.Reason);
@@ -141,6 +142,13 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
             _system.ConsensusLog().Warning("Transactions are being refused for overload. The metric akka.consensus.transactions.overloaded "
                 + "counts them. The latest reason: {0}", reason);
         }
+    }
+
+    private void WarnIfTooOld(TransactionOutcome outcome)
+    {
+        if (outcome is Aborted aborted && aborted.Reason.StartsWith(Abort.TooOld, StringComparison.Ordinal)
+            && LogLimit.Of(_system).TryPass("expired transaction", subject: ""))
+            _system.ConsensusLog().Warning("A transaction was aborted. {0}", aborted.Reason);
     }
 
     private async ValueTask<TransactionOutcome> ExplainAsync(Transaction transaction, TransactionOutcome outcome, CancellationToken stop)
