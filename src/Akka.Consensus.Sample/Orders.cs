@@ -59,10 +59,10 @@ internal sealed class Orders(ActorSystem system, IRequiredActor<Ledger> ledgers,
 
         // Two customers may choose the same key.
         IAtomicTransaction transaction = AtomicCommit.Get(system).Begin(new() { Id = $"{parts[0].Ledger}/{key}" });
-        foreach (var (ledger, change) in parts)
-            transaction.EnlistEntity(ledgers.ActorRef, ledger, change);
         try
         {
+            foreach (var (ledger, change) in parts)
+                transaction.EnlistEntity(ledgers.ActorRef, ledger, change);
             return await transaction.ExecuteAsync(_timeout, http.RequestAborted) switch
             {
                 Committed done when done.HasResults() => Results.Ok(answer(done)),

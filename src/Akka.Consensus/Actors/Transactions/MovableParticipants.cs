@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Serialization;
@@ -52,7 +53,13 @@ internal static class MovableParticipants
         if (!AkkaSharding.IsKnown)
             throw new NotSupportedException($"The shard regions of {LocalActors.AkkaVersion} are not recognized. Upgrade Akka.Consensus.");
         var type = AkkaSharding.TypeNameOf(system, region);
-        if (!AkkaSharding.IsRegion(region))
+
+        // The region may stop at any moment, and then fails both checks. So a stop is ruled out after them.
+        var isRegion = AkkaSharding.IsRegion(region);
+        var canRoute = isRegion && AkkaSharding.CanRoute(region, entityId, Unreadable.Packet);
+        if (region.HasStopped())
+            ThrowIfShuttingDown(system, $"The shard region '{type}'");
+        if (!isRegion)
             throw new ArgumentException($"{region.Path} is not a running shard region or region proxy of this process.", nameof(region));
         object[] messages = [AkkaSharding.Wrap(entityId, Unreadable.Packet), AkkaSharding.Wrap(entityId, operation), operation];
         if (messages.Select(message => AkkaSharding.ShardFor(region, entityId, message)).OfType<string>().Distinct().Count() > 1)
@@ -61,9 +68,21 @@ internal static class MovableParticipants
                 + "entity could run twice. Let ShardId depend only on the entity id.", nameof(region));
         }
 
-        return AkkaSharding.CanRoute(region, entityId, Unreadable.Packet) ? NameOf(type, entityId) : throw new ArgumentException(
+        return canRoute ? NameOf(type, entityId) : throw new ArgumentException(
             $"The message extractor of '{type}' cannot route a ShardingEnvelope to '{entityId}'. Let EntityMessage return unknown messages "
             + "unchanged, and let ShardId depend only on the entity id.", nameof(region));
+    }
+
+    /// <summary>Call it if a local actor is gone. In a shutdown, that is not the caller's mistake.</summary>
+    public static void ThrowIfShuttingDown(ActorSystem system, string subject)
+    {
+        if (system.WhenTerminated.IsCompleted)
+            throw Client.SystemTermination.Failure;
+
+        // A member that is downed or told to leave may stop these actors before its shutdown begins.
+        var isLeaving = Cluster.Cluster.Get(system).SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting or MemberStatus.Down;
+        if (isLeaving || Watchdog.IsShuttingDown(system))
+            throw new ConsensusUnavailableException($"{subject} is unavailable, because this process is shutting down. Try another node.");
     }
 
     /// <summary>The name of the singleton of a local manager or proxy; null for other actors.</summary>

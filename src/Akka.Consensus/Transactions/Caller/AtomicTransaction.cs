@@ -31,6 +31,10 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (AkkaSharding.IsRegion(participant) && AkkaSharding.TypeNameOf(system, participant) is var type)
             throw new ArgumentException($"The shard region '{type}' is not a participant. Use EnlistEntity.", nameof(participant));
         var name = MovableParticipants.SingletonOf(system, participant) ?? ParticipantWiring.NameOf(system, participant);
+
+        // A singleton proxy that has stopped looks like any other actor, and would be enlisted by its own path.
+        if (participant.HasStopped())
+            MovableParticipants.ThrowIfShuttingDown(system, $"The participant {participant.Path}");
         Add(name, operation, nameof(participant));
     }
 
@@ -45,7 +49,10 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     public void EnlistSingleton(string name, object operation)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        Add(MovableParticipants.FindSingleton(system, name) ?? throw new ArgumentException(
+        var singleton = MovableParticipants.FindSingleton(system, name);
+        if (singleton is null)
+            MovableParticipants.ThrowIfShuttingDown(system, $"The singleton '{name}'");
+        Add(singleton ?? throw new ArgumentException(
             $"This process has no singleton manager /user/{name}, and not exactly one proxy for it. Check the name, or pass a proxy to "
             + "Enlist.", nameof(name)), operation, nameof(name));
     }

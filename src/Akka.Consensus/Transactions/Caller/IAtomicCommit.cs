@@ -84,6 +84,8 @@ public interface IAtomicTransaction
     /// <exception cref="InvalidOperationException">The commit has begun, the participant is already enlisted, or the maximum number of
     /// participants is reached.</exception>
     /// <exception cref="ArgumentException">The operation is too large, or others cannot reach the participant.</exception>
+    /// <exception cref="ConsensusUnavailableException">This process is shutting down, and the actor has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     void Enlist(IActorRef participant, object operation);
 
     /// <summary>Adds a sharded entity, which may move, passivate or crash at any time. All its nodes must share one journal.</summary>
@@ -93,6 +95,8 @@ public interface IAtomicTransaction
     /// <exception cref="InvalidOperationException">As for <see cref="Enlist"/>.</exception>
     /// <exception cref="ArgumentException">The operation is too large, or the region does not route a
     /// <c>ShardingEnvelope</c> by its entity id.</exception>
+    /// <exception cref="ConsensusUnavailableException">This process is shutting down, and the region has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     void EnlistEntity(IActorRef region, string entityId, object operation) =>
         throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistEntity)}.");
 
@@ -101,6 +105,8 @@ public interface IAtomicTransaction
     /// <param name="operation">The operation for this singleton: up to 64 KiB when serialized.</param>
     /// <exception cref="InvalidOperationException">As for <see cref="Enlist"/>.</exception>
     /// <exception cref="ArgumentException">The operation is too large, or this process has no such manager or proxy.</exception>
+    /// <exception cref="ConsensusUnavailableException">This process is shutting down, and the manager has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     void EnlistSingleton(string name, object operation) =>
         throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistSingleton)}.");
 
