@@ -70,6 +70,9 @@ internal sealed record Transferred(Guid Call, string Outcome, double BegunAt, Di
 
     /// <summary>The call had no effect, and says nothing about other calls with its id.</summary>
     public const string NotRun = nameof(NotRun);
+
+    /// <summary>Whether the PostgreSQL participant has aborted the call as failed.</summary>
+    public bool HasTableFailed { get; init; }
 }
 
 /// <summary>All transfers of this member have ended, and it has read the accounts, on request also the dormant ones.</summary>

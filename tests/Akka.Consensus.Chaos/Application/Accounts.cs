@@ -91,3 +91,9 @@ internal sealed class AccountReader(string number, TaskCompletionSource<Statemen
         return true;
     }
 }
+
+/// <summary>Akka starts its SQL plugins at their first use, which is slow on shared cores. This lets that overlap with the join.</summary>
+internal sealed class JournalStarter : ReceivePersistentActor
+{
+    public override string PersistenceId => "unused";
+}

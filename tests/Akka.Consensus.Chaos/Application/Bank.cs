@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Npgsql;
@@ -17,7 +18,7 @@ internal sealed record Deposit(Guid Transfer, long Amount);
 /// <param name="IsHeld">Whether a transfer is in doubt.</param>
 internal sealed record Statement(string Number, long Balance, Guid[] Applied, bool IsHeld = false);
 
-/// <summary>Sharded accounts and a singleton with their journal in PostgreSQL, and the callers that move money between them.</summary>
+/// <summary>Accounts that are sharded entities, a singleton or rows in PostgreSQL, and the callers that move money between them.</summary>
 internal sealed class Bank(ActorSystem system)
 {
     public const int Accounts = 100;
@@ -52,6 +53,9 @@ internal sealed class Bank(ActorSystem system)
     public static void AddTo(AkkaConfigurationBuilder akka, string? connection)
     {
         var database = $"provider-name = PostgreSQL, connection-string = \"{connection ?? Connection}\"";
+
+        // Only a lock timeout ends a deadlock between a row and an entity's key early.
+        var table = NpgsqlDataSource.Create($"{connection ?? Connection};Options=-c lock_timeout=500ms");
         akka.AddHocon($$"""
             akka.consensus.transactions.snapshot-interval = 100
             akka.persistence {
@@ -64,7 +68,9 @@ internal sealed class Bank(ActorSystem system)
             }
             """, HoconAddMode.Prepend)
             .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
+            .WithActors((started, _) => started.ActorOf<JournalStarter>())
             .WithSingleton<Bank>(Treasury, ParticipantActor.Supervised(PropsOf(Treasury)))
+            .WithPostgresParticipant<TableAccounts>(TableAccounts.Participant, table)
             .WithShardRegion<Account>("account", PropsOf, HashCodeMessageExtractor.Create(20, _ => null),
                 new ShardOptions { StateStoreMode = StateStoreMode.DData });
     }
@@ -96,7 +102,8 @@ internal sealed class Bank(ActorSystem system)
         await _background;
         var asked = Enumerable.Range(0, Accounts).Select(id => _region.Ask<Statement>(new ShardingEnvelope($"{id}", "audit"), Patience))
             .Append(ActorRegistry.For(system).Get<Bank>().Ask<Statement>("audit", Patience));
-        new Audited(await Task.WhenAll(asked), withDormant ? await ReadDormantAsync() : null).Write();
+        Statement[] accounts = [.. await Task.WhenAll(asked), .. await TableAccounts.ReadAsync(Connection)];
+        new Audited(accounts, withDormant ? await ReadDormantAsync() : null).Write();
     }
 
     public Task LoadAsync(CommitProtocol protocol, int callers, int accounts, double until) =>
@@ -123,6 +130,22 @@ internal sealed class Bank(ActorSystem system)
                 var transfer = Transfer.Between($"{Random.Shared.Next(1, Accounts)}", account, amount: 1);
                 if (IsUp)
                     await SubmitAsync(protocol, transfer, Random.Shared.GetItems(Enum.GetValues<Submission>(), 1)[0]);
+            }
+        }
+    }
+
+    /// <summary>Tries both directions in turn, because an account may be empty.</summary>
+    public void TransferUntilCommitted(string one, string other, double until)
+    {
+        _background = Task.WhenAll(_background, TransferAsync());
+
+        async Task TransferAsync()
+        {
+            for (var amount = 1; Record.Now < until; amount = -amount)
+            {
+                if (await SubmitAsync(CommitProtocol.PaxosCommit, Transfer.Between(one, other, amount), Submission.Execute))
+                    return;
+                await Task.Delay(TimeSpan.FromMilliseconds(200));
             }
         }
     }
@@ -163,26 +186,22 @@ internal sealed class Bank(ActorSystem system)
         static TimeSpan Moment() => TimeSpan.FromMilliseconds(Random.Shared.Next(1, 50));
     }
 
-    private Task SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how) =>
+    private Task<bool> SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how) =>
         SubmitAsync(protocol, transfer, how, Patience, CancellationToken.None);
 
-    private async Task SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how, TimeSpan timeout, CancellationToken stop)
+    /// <returns>Whether the transfer is known to be committed.</returns>
+    private async Task<bool> SubmitAsync(CommitProtocol protocol, Transfer transfer, Submission how, TimeSpan timeout,
+        CancellationToken stop)
     {
         var transactions = AtomicCommit.Get(system);
         var id = how == Submission.Execute ? null : $"{transfer.Id}";
         var transaction = transactions.Begin(new TransactionOptions { Protocol = protocol, Id = id });
-        foreach (var (account, amount) in transfer.Parts)
-        {
-            if (account == Treasury)
-                transaction.EnlistSingleton(Treasury, new Deposit(transfer.Id, amount));
-            else
-                transaction.EnlistEntity(_region, account, new Deposit(transfer.Id, amount));
-        }
-
         var requested = new Requested(Guid.NewGuid(), transfer.Id, [.. transfer.Parts.Where(p => p.Amount != 0).Select(p => p.Account)]);
         requested.Write();
         try
         {
+            foreach (var (account, amount) in transfer.Parts)
+                Enlist(transaction, account, new Deposit(transfer.Id, amount));
             var outcome = how == Submission.Commit
                 ? await transaction.CommitAsync(timeout, stop)
                 : await transaction.ExecuteAsync(timeout, stop);
@@ -199,7 +218,10 @@ internal sealed class Bank(ActorSystem system)
                 Aborted { Kind: AbortKind.Overloaded } => Transferred.NotRun,
                 _ => outcome.GetType().Name,
             };
-            new Transferred(requested.Call, name, requested.At, versions).Write();
+            var hasTableFailed = outcome is Aborted { Kind: AbortKind.Failed, ParticipantIndex: { } index }
+                && TableAccounts.Numbers.Contains(transfer.Parts[index].Account);
+            new Transferred(requested.Call, name, requested.At, versions) { HasTableFailed = hasTableFailed }.Write();
+            return outcome is Committed;
         }
         catch (ConsensusUnavailableException)
         {
@@ -209,5 +231,17 @@ internal sealed class Bank(ActorSystem system)
         {
             new Transferred(requested.Call, Transferred.Cancelled, requested.At, []).Write();
         }
+
+        return false;
+    }
+
+    private void Enlist(IAtomicTransaction transaction, string account, Deposit deposit)
+    {
+        if (account == Treasury)
+            transaction.EnlistSingleton(Treasury, deposit);
+        else if (TableAccounts.Numbers.Contains(account))
+            transaction.EnlistSingleton(TableAccounts.Participant, new RowDeposit(account, deposit));
+        else
+            transaction.EnlistEntity(_region, account, deposit);
     }
 }

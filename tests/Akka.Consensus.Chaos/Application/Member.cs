@@ -98,6 +98,9 @@ internal sealed class Member(Layout layout, int index)
                 case ["broken", var account, var until]:
                     bank!.TransferToBroken(account, double.Parse(until, CultureInfo.InvariantCulture));
                     break;
+                case ["transfer", var first, var second, var until]:
+                    bank!.TransferUntilCommitted(first, second, double.Parse(until, CultureInfo.InvariantCulture));
+                    break;
                 case ["audit", .. var scope]:
                     _ = bank!.AuditAsync(withDormant: scope is ["all"]);
                     break;

@@ -18,7 +18,12 @@ internal sealed record Transfer(Guid Id, (string Account, long Amount)[] Parts)
         random.NextBytes(id);
         random.Shuffle(accounts);
         random.Shuffle(amounts);
-        return new Transfer(new Guid(id), [.. accounts.Select(account => account == 0 ? Bank.Treasury : $"{account}").Zip(amounts)]);
+        var names = Array.ConvertAll(accounts, account => account == 0 ? Bank.Treasury : $"{account}");
+
+        // At most one row, because a transaction enlists each participant once.
+        if (random.Next(4) == 0)
+            names[random.Next(amounts.Length)] = TableAccounts.Numbers[random.Next(TableAccounts.Numbers.Length)];
+        return new Transfer(new Guid(id), [.. names.Zip(amounts)]);
     }
 
     /// <summary>Derives a transfer from the clock, so that other members repeat it: at the same time, or up to a minute later.</summary>

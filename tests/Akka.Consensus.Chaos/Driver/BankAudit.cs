@@ -18,7 +18,7 @@ internal static class BankAudit
         await Faults.Seconds(3);
         var voters = run.Deployment.Voters;
         await run.Faults.LoseDiskAsync(voters[random.Next(voters.Count)]);
-        await run.RecoverAsync(limit: 60);
+        await run.RecoverAsync(limit: 60, checksBank: true);
         await CheckAsync(run);
     }
 
@@ -73,14 +73,22 @@ internal static class BankAudit
                 members[0].Command("audit all");
             await Faults.Seconds(4);
             if (members[0].Recorded<Audited>().LastOrDefault(audit => audit.At > since) is { Dormant: { } dormant } last)
-                violations = [.. Judge(last.Accounts, dormant, TransfersOf(run), HistoryOf(run))];
+                violations = [.. Judge(run, last.Accounts, dormant)];
         }
 
         run.Report(violations);
         Deployment.Say($"transfers: {string.Join(", ", TransfersOf(run).CountBy(t => t.Outcome).Select(c => $"{c.Value} {c.Key}"))}");
     }
 
-    private static List<Transferred> TransfersOf(Run run) => [.. run.Deployment.Processes.SelectMany(p => p.Recorded<Transferred>())];
+    private static List<Transferred> TransfersOf(Run run) =>
+    [
+        .. run.Deployment.Processes.SelectMany(p => p.Recorded<Transferred>())
+            .Select(transfer => HasFailedInOutage(run, transfer) ? transfer with { Outcome = nameof(Aborted) } : transfer),
+    ];
+
+    /// <summary>The manual allows a call to be aborted as failed if a participant's database has failed.</summary>
+    private static bool HasFailedInOutage(Run run, Transferred transfer) => transfer.HasTableFailed
+        && run.Faults.DatabaseOutages.Any(outage => transfer.At > outage.From && transfer.BegunAt < outage.To + BankRecovery.Limit);
 
     private static List<TransactionCall> HistoryOf(Run run) =>
     [
@@ -92,9 +100,9 @@ internal static class BankAudit
                end?.Outcome switch { nameof(Committed) => true, nameof(Aborted) => false, _ => null }, call.Writes, end?.Versions ?? []),
     ];
 
-    private static IEnumerable<string> Judge(Statement[] active, Statement[] dormant, List<Transferred> transfers,
-        List<TransactionCall> history)
+    private static IEnumerable<string> Judge(Run run, Statement[] active, Statement[] dormant)
     {
+        var (transfers, history) = (TransfersOf(run), HistoryOf(run));
         Statement[] accounts = [.. active, .. dormant];
         if (accounts.Sum(account => account.Balance - Bank.Initial) is var change and not 0)
             yield return $"The sum of the accounts has changed by {change}.";
@@ -102,6 +110,10 @@ internal static class BankAudit
             yield return $"{held} accounts stay in doubt.";
         if (dormant.Count(account => account.IsHeld) is > 0 and var neglected)
             yield return $"{neglected} of {dormant.Length} dormant accounts stay in doubt.";
+        if (run.Deployment.Database!.Number("SELECT count(*) FROM pg_prepared_xacts") is > 0 and var prepared)
+            yield return $"{prepared} transactions stay prepared in the database.";
+        if (!history.Exists(call => TableAccounts.Numbers.Any(call.Reads.ContainsKey)))
+            yield return "No transfer of the table was committed.";
         if (dormant.All(account => account.Applied.Length == 0))
             yield return "No transfer of a dormant account was applied.";
         if (!history.Where(call => call.Reads.Count > 0).CountBy(call => call.Id).Any(calls => calls.Value > 1))

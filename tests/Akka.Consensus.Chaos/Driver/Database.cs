@@ -17,7 +17,10 @@ internal sealed class Database : IDisposable
         (_folder, _layout) = (folder, layout);
         Execute("initdb -D postgres -U postgres -A trust --no-sync");
         File.AppendAllText(Path.Combine(folder, "postgres", "pg_hba.conf"), "host all all samenet trust\n");
+        File.AppendAllText(Path.Combine(folder, "postgres", "postgresql.conf"), "max_prepared_transactions = 100\n");
         Start();
+        if (layout.HasBank)
+            Execute($"psql {Client} -q -c \"{TableAccounts.Schema}\"");
     }
 
     private string Client => $"-h '{_folder}' -U postgres";

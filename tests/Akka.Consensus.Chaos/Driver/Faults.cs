@@ -25,6 +25,9 @@ internal sealed class Faults(Deployment deployment)
     /// <summary>When a member had no link to any other.</summary>
     public ConcurrentQueue<Period> Isolations { get; } = [];
 
+    /// <summary>When the database was down, or unreachable for a member.</summary>
+    public ConcurrentQueue<(double From, double To)> DatabaseOutages { get; } = [];
+
     public static Task Seconds(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds));
 
     /// <summary>Ends a process, and delays its restart.</summary>
@@ -153,6 +156,7 @@ internal sealed class Faults(Deployment deployment)
     public async Task LoseDatabaseAsync(bool isSilent, double seconds)
     {
         Begin($"The database {(isSilent ? "is silent" : "refuses")} for {seconds:0} s", [.. deployment.Members]);
+        DatabaseOutages.Enqueue((Record.Now, Record.Now + seconds));
         if (isSilent)
         {
             await Network.SilenceDatabaseAsync(member: null, Seconds(seconds));
@@ -167,6 +171,7 @@ internal sealed class Faults(Deployment deployment)
     public Task CutFromDatabaseAsync(int member, double seconds)
     {
         Begin($"Dead link to the database for {seconds:0} s", member);
+        DatabaseOutages.Enqueue((Record.Now, Record.Now + seconds));
         return Network.SilenceDatabaseAsync(member, Seconds(seconds));
     }
 

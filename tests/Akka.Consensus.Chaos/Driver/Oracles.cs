@@ -14,6 +14,11 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
     // A health check that began before an outage has ended by then.
     private const double HealthDelay = 5;
 
+    private const string Unhealthy = "is not healthy.";
+
+    /// <summary>Whether a line of <see cref="Unrecovered(double, string)"/> only repeats a member's health checks.</summary>
+    public static bool IsAboutHealth(string missing) => missing.Contains(Unhealthy, StringComparison.Ordinal);
+
     /// <summary>No instance begins a message after its successor has started, and a successor's token is not lower.</summary>
     public IEnumerable<string> Overlaps()
     {
@@ -89,7 +94,7 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
         if (view.Watched.Except(running.Select(instance => instance.Start.Instance)).Count() is > 0 and var stopped)
             yield return $"has no Terminated for {stopped} stopped actors that it watches.";
         if (view.Problems.Length > 0)
-            yield return $"is not healthy. {string.Join(' ', view.Problems)}";
+            yield return $"{Unhealthy} {string.Join(' ', view.Problems)}";
         else if (!layout.IsPlain && (view.Voters.Count < voters || view.Voters.ContainsValue(false)))
             yield return "reports that a voter does not vote.";
     }

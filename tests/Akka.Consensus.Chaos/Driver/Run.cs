@@ -50,10 +50,11 @@ internal sealed class Run : IAsyncDisposable
     }
 
     /// <summary>Waits until the cluster is whole, and judges the time since it last was. Call it when all faults have ended.</summary>
-    public async Task RecoverAsync(double limit = RecoveryLimit)
+    public async Task RecoverAsync(double limit = RecoveryLimit, bool checksBank = false)
     {
         var (since, newShard, asked) = (Record.Now, $"entity:new{++_newShards}", new HashSet<MemberProcess>());
         List<string> missing;
+        Task<string[]>? bankCheck = null;
         var isLate = false;
         do
         {
@@ -61,6 +62,10 @@ internal sealed class Run : IAsyncDisposable
                 process.Command($"request {newShard}");
             await Faults.Seconds(0.5);
             missing = _oracles.Unrecovered(since, newShard);
+
+            // The bank's time does not wait for health, because a stuck participant degrades that, and would excuse itself.
+            if (checksBank && missing.TrueForAll(Oracles.IsAboutHealth))
+                bankCheck ??= BankRecovery.CheckAsync(this);
             if (!isLate && Record.Now - since >= limit)
             {
                 isLate = true;
@@ -70,6 +75,8 @@ internal sealed class Run : IAsyncDisposable
         while (missing.Count > 0 && Record.Now - since < Math.Max(limit, Patience));
 
         Deployment.Say($"the cluster is {(missing.Count > 0 ? "not " : "")}whole after {Record.Now - since:0.0} s");
+        if (bankCheck is not null)
+            Report(await bankCheck);
         Report([.. missing, .. _oracles.Overlaps(), .. _oracles.NeedlessExits(_recoveredAt), .. _oracles.FalseHealth()]);
         Report(Ledger.Losses());
         _recoveredAt = Record.Now;

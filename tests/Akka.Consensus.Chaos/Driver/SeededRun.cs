@@ -36,7 +36,7 @@ internal static class SeededRun
             await Task.WhenAll(Enumerable.Range(0, random.Next(2, 4)).Select(_ => InjectAsync(run, oldest, new Random(random.Next()))));
             await Task.WhenAll(killing, ofBank);
             var endedAt = Record.Now;
-            await run.RecoverAsync();
+            await run.RecoverAsync(checksBank: layout.HasBank);
             if (layout.HasBank)
                 await BankAudit.CheckCommitsResumeAsync(run, endedAt);
         }

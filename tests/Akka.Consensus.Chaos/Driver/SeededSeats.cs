@@ -35,7 +35,7 @@ internal static class SeededSeats
             Deployment.Say(name);
             await Task.WhenAll(runAsync(), overlaps ? InjectAsync(run, new Random(random.Next())) : Task.CompletedTask);
             var endedAt = Record.Now;
-            await run.RecoverAsync(RecoveryLimit);
+            await run.RecoverAsync(RecoveryLimit, checksBank: layout.HasBank);
             if (layout.HasBank)
                 await BankAudit.CheckCommitsResumeAsync(run, endedAt, RecoveryLimit);
         }
