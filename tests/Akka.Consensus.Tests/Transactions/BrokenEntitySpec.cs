@@ -125,6 +125,15 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
         Assert.Null(failures.FindLasting("carol"));
     }
 
+    [Fact]
+    public void An_open_circuit_breaker_should_not_blame_an_entity_for_the_data_of_another()
+    {
+        var open = new Pattern.OpenCircuitException("The breaker is open.", new SqlFailure("22021"));
+
+        Assert.False(ParticipantFailures.IsAboutData(open));
+        Assert.False(ParticipantFailures.IsAboutData(new AggregateException(open)));
+    }
+
     private async Task BreakAsync(string part)
     {
         var bob = (await _region.Ask<ActorIdentity>(new ShardingEnvelope("bob", new Identify(1)), Patience)).Subject;

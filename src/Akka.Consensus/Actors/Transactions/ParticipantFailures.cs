@@ -7,6 +7,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Internals;
+using Akka.Pattern;
 
 namespace Akka.Consensus.Actors;
 
@@ -40,13 +41,14 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
     }
 
     /// <summary>Whether a journal cannot read or write an id or an event, however often it tries.</summary>
-    public static bool IsAboutData(Exception? cause) => cause is not null
+    public static bool IsAboutData(Exception? cause) => cause is not (null or OpenCircuitException)
         && (cause is SerializationException || IsRefusedByDatabase(cause) || IsAboutData(cause.InnerException));
 
     /// <summary>Whether a database has refused a value. SQL's classes 22 and 54 are invalid data and exceeded limits.</summary>
     public static bool IsRefusedByDatabase(Exception? cause) => cause switch
     {
-        null => false,
+        // An open circuit breaker wraps the failure that has opened it, which may be that of another participant.
+        null or OpenCircuitException => false,
         AggregateException several => several.InnerExceptions.Any(IsRefusedByDatabase),
         EncoderFallbackException or DbException { SqlState: ['2', '2', ..] or ['5', '4', ..] } => true,
 
