@@ -73,9 +73,6 @@ internal sealed record CommitSettings
     /// <summary>Permits an operator to end transactions.</summary>
     public AcceptedSecret OperatorSecret { get; init; }
 
-    /// <summary>How many refused calls of one process may ask for an earlier outcome at a time. More would displace the commits.</summary>
-    public int MaxOverloadLookups => Math.Max(4, MaxAttempts / 4);
-
     /// <summary>The shortest time between two writes that only fence a participant's former instance.</summary>
     public TimeSpan FenceInterval => RetryInterval / 4;
 
@@ -121,6 +118,9 @@ internal sealed record CommitSettings
 
     /// <summary>What one role may spend on repeats that only guard against a lost message or an unnoticed crash.</summary>
     public RepeatBudget NewRepeatBudget() => new(16 * RepeatsPerInterval, RetryInterval / RepeatsPerInterval);
+
+    /// <summary>How many refused calls of one process may ask for an earlier outcome. More would displace the commits.</summary>
+    public RepeatBudget NewOverloadLookupBudget() => new(1024, TimeSpan.FromSeconds(1) / Math.Max(512, 4.0 * MaxAttempts));
 
     /// <summary>How long an attempt tolerates an unresponsive participant. It grows, so that a slow disk does not end every one.</summary>
     public TimeSpan MaxSilenceAfter(int timeouts) => ExponentialBackoff.After(timeouts, 8 * RetryInterval, 256 * RetryInterval);

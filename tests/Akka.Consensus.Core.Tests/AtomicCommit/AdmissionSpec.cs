@@ -89,16 +89,23 @@ public sealed class AdmissionSpec
     }
 
     [Fact]
-    public void A_stall_should_begin_a_limited_number_of_attempts_and_its_backlog_should_not_start_together()
+    public void A_stall_should_begin_few_attempts_and_its_backlog_should_start_gradually()
     {
-        for (var i = 0; i < 1000; i++)
+        Commit(Enter(60, "entity:account/ada"));
+        for (var i = 0; i < 400; i++)
+        {
             Enter(60, $"entity:account/{i}");
+            Pass(0.1);
+            if (_probes.Count > 0)
+                Probed("entity:account/ada", hasResponded: false);
+        }
 
-        Pass(11);
+        Assert.InRange(_running.Count, 50, 70);
+        var (before, other) = (_running.Count, Enter(60, "entity:article/1"));
+        _running.Take(before).ToList().ForEach(Commit);
 
-        Assert.Equal(3 * 128, _running.Count);
-        _running.ToList().ForEach(Commit);
-        Assert.Equal(128, _running.Count);
+        Assert.Contains(other, _running);
+        Assert.InRange(_running.Count, 3, 40);
     }
 
     [Theory]
@@ -130,7 +137,22 @@ public sealed class AdmissionSpec
         Enter(30, "a", "mute");
         Enter(30, "mute");
 
-        Assert.Equal([1, 0, null], _refused.Select(refused => refused.Verdict.Responsive));
+        Assert.Equal([1, 0, null], _refused.Select(refused => refused.Verdict.ToAsk));
+    }
+
+    [Fact]
+    public void Refused_calls_should_ask_at_a_limited_rate()
+    {
+        for (var i = 0; i < 3000; i++)
+            Enter(30, "hot");
+        Assert.Equal(1024, _refused.Count(refused => refused.Verdict.ToAsk is not null));
+        _refused.Clear();
+
+        Pass(1);
+        for (var i = 0; i < 3000; i++)
+            Enter(30, "hot");
+
+        Assert.Equal(512, _refused.Count(refused => refused.Verdict.ToAsk is not null));
     }
 
     [Theory]
@@ -150,6 +172,8 @@ public sealed class AdmissionSpec
             Enter(30, $"entity:account/down-{i}");
             Pass(0.1);
             _running.Where(ticket => _now - ticket.AdmittedAt >= TimeSpan.FromSeconds(2)).ToList().ForEach(Miss);
+            if (_probes.Count > 0)
+                Probed("entity:account/up", hasResponded: true);
         }
     }
 
@@ -225,7 +249,7 @@ public sealed class AdmissionSpec
 
     private Ticket Enter(double timeout, params string[] participants)
     {
-        var ticket = new Ticket([.. participants], ++_calls, _now + TimeSpan.FromSeconds(timeout));
+        var ticket = new Ticket([.. participants], ++_calls, _now + TimeSpan.FromSeconds(timeout)) { IsRepeatable = true };
         _admission.Enter(_now, ticket, _effects);
         Collect();
         return ticket;

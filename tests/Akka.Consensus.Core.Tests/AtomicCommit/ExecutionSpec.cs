@@ -98,7 +98,7 @@ public sealed class ExecutionSpec
             "resolves an overload" => execution.OnAbort(now, overload),
             "has committed" => execution.OnOutcome(now, Attempt, new Outcome(1, Decision.Commit, Reason: null)),
             "is forgotten" => execution.OnOutcome(now, Attempt, new OutcomeForgotten(1)),
-            "gets no turn" => execution.OnRefusal(now, new Verdict(ticket, overload) { Responsive = 0 }),
+            "gets no turn" => execution.OnRefusal(now, new Verdict(ticket, overload) { ToAsk = 0 }),
             "gets no turn, and suspects both" => execution.OnRefusal(now, new Verdict(ticket, overload)),
             "waits in vain" => execution.OnRefusal(now, new Verdict(ticket, overload with { Cause = AbortCause.Timeout })),
             "finds both broken" or "resolves, and finds both broken" =>

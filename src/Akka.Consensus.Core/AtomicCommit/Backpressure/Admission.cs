@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 
 /// <summary>
@@ -11,6 +13,8 @@ namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 internal class Admission(CommitSettings settings)
 {
     private readonly CallTable _calls = new(settings);
+    private readonly OutageCheck _outages = new(settings);
+    private readonly RepeatBudget _lookups = settings.NewOverloadLookupBudget();
 
     /// <summary>Whether <see cref="Tick"/> is unnecessary.</summary>
     public bool IsIdle => _calls.IsEmpty;
@@ -25,7 +29,7 @@ internal class Admission(CommitSettings settings)
         AdmitWaiting(now, effects);
     }
 
-    /// <summary>A call needs participants that respond, a slot of each of them, a slot of the process, and enough time.</summary>
+    /// <summary>A call needs participants that respond, a slot of each, of their families and of the process, and enough time.</summary>
     private void Advance(TimeSpan now, Ticket ticket, Effects effects)
     {
         if (Array.Find(ticket.Queues, queue => queue.Suspicion is not null) is { } suspected)
@@ -52,7 +56,7 @@ internal class Admission(CommitSettings settings)
     private void Wait(TimeSpan now, Ticket ticket, CallQueue queue, Effects effects)
     {
         if (queue.IsFull)
-            Refuse(ticket, queue, AbortCause.Overloaded, queue.DescribeLimit(), effects);
+            Refuse(now, ticket, queue, AbortCause.Overloaded, queue.DescribeLimit(), effects);
         else if (queue.Suspicion is null && queue.WouldWaitTooLong(now, ticket))
             Shed(now, ticket, queue, effects);
         else
@@ -66,10 +70,16 @@ internal class Admission(CommitSettings settings)
             if (queue.Suspicion is null)
                 Shed(now, late, queue, effects);
             else
-                Refuse(late, queue, AbortCause.Timeout, Abort.NoVote + queue.Participant, effects);
+                Refuse(now, late, queue, AbortCause.Timeout, Abort.NoVote + queue.Participant, effects);
         }
 
-        _calls.FreeStuckSlots(now);
+        // Attempts that wait for a transaction in doubt must not keep out all others.
+        foreach (var stuck in _calls.FindStuck(since: now - settings.SlotLifetime))
+        {
+            _calls.FreeSlots(stuck);
+            CountFailure(now, stuck, effects);
+        }
+
         foreach (var queue in _calls.Suspected)
         {
             if (queue.HasUnusedSuspicion(now))
@@ -85,14 +95,10 @@ internal class Admission(CommitSettings settings)
     public void Finish(TimeSpan now, Ticket ticket, Transaction attempt, IReply? reply, Effects effects)
     {
         var lacksVote = reply is Outcome { Decision: Decision.Abort } abort && Abort.Of(attempt, abort).Cause == AbortCause.Timeout;
-        foreach (var (index, queue) in ticket.Queues.Index())
-        {
-            if (reply is null || lacksVote)
-                queue.Failed(ticket);
-            else
-                queue.Succeeded(now, ticket, ticket.Concurrency[index]);
-        }
-
+        if (reply is null || lacksVote)
+            CountFailure(now, ticket, effects);
+        else
+            CountSuccess(now, ticket);
         if (lacksVote)
         {
             // The reason names one missing vote, which need not be that of the participant at fault. A probe clears the others.
@@ -118,6 +124,12 @@ internal class Admission(CommitSettings settings)
     /// <summary>Answers <see cref="ProbeDue"/>.</summary>
     public void Probed(TimeSpan now, ProbeDue probe, bool hasResponded, ParticipantFault? fault, Effects effects)
     {
+        if (probe.Family is { } family)
+        {
+            _outages.Probed(now, family, hasResponded);
+            return;
+        }
+
         var queue = _calls.QueueOf(probe.Participant);
         if (hasResponded)
         {
@@ -140,6 +152,24 @@ internal class Admission(CommitSettings settings)
         AdmitWaiting(now, effects);
     }
 
+    private void CountSuccess(TimeSpan now, Ticket ticket)
+    {
+        foreach (var (index, queue) in ticket.Queues.Index())
+        {
+            queue.Succeeded(now, ticket, ticket.Concurrency[index]);
+            _outages.Succeeded(queue, ticket);
+        }
+    }
+
+    private void CountFailure(TimeSpan now, Ticket ticket, Effects effects)
+    {
+        foreach (var queue in ticket.Queues)
+        {
+            queue.Failed(ticket);
+            _outages.Failed(now, queue, ticket, effects);
+        }
+    }
+
     private void AdmitWaiting(TimeSpan now, Effects effects)
     {
         while (_calls.TakeNext() is { } oldest)
@@ -148,22 +178,23 @@ internal class Admission(CommitSettings settings)
 
     private void Shed(TimeSpan now, Ticket ticket, CallQueue queue, Effects effects)
     {
-        Refuse(ticket, queue, AbortCause.Overloaded, queue.DescribeOverload(), effects);
+        Refuse(now, ticket, queue, AbortCause.Overloaded, queue.DescribeOverload(), effects);
         MarkOverloaded(now, queue, effects);
     }
 
     private void MarkOverloaded(TimeSpan now, CallQueue queue, Effects effects)
     {
         foreach (var hopeless in queue.MarkOverloaded(now))
-            Refuse(hopeless, queue, AbortCause.Overloaded, queue.DescribeOverload(), effects);
+            Refuse(now, hopeless, queue, AbortCause.Overloaded, queue.DescribeOverload(), effects);
     }
 
-    private void Refuse(Ticket ticket, CallQueue queue, AbortCause cause, string reason, Effects effects)
+    private void Refuse(TimeSpan now, Ticket ticket, CallQueue queue, AbortCause cause, string reason, Effects effects)
     {
         // The busy participant is running. Any other may have to be started for a question.
         var responsive = ticket.Queues.Prepend(queue).FirstOrDefault(each => each is { Participant: not null, Suspicion: null });
+        var mayAsk = cause == AbortCause.Overloaded && ticket.IsRepeatable && responsive is not null && _lookups.TryTake(now);
         _calls.Remove(ticket);
-        effects.Tell(new Verdict(ticket, new Abort(cause, PositionOf(queue), reason)) { Responsive = PositionOf(responsive) });
+        effects.Tell(new Verdict(ticket, new Abort(cause, PositionOf(queue), reason)) { ToAsk = mayAsk ? PositionOf(responsive) : null });
 
         int? PositionOf(CallQueue? of) => of?.Participant is { } name ? ticket.Participants.IndexOf(name) : null;
     }

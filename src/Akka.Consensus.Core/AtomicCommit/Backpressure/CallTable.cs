@@ -4,29 +4,31 @@ namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 internal sealed class CallTable(CommitSettings settings)
 {
     // A queue exists while it has a call or a suspicion, so that old measurements refuse no call.
-    private readonly Dictionary<string, CallQueue> _participants = [];
+    private readonly Dictionary<CallQueue.Id, CallQueue> _queues = [];
     private readonly HashSet<CallQueue> _suspected = [];
     private readonly SortedSet<Ticket> _waiting = new(Ticket.ByDeadline);
     private readonly HashSet<Ticket> _runningInSlots = [];
     private readonly Queue<CallQueue> _mayHaveRoom = new();
-    private CallQueue? _process;
     private long _tickets;
 
-    public bool IsEmpty => _participants.Count == 0;
+    public bool IsEmpty => _queues.Count == 0;
 
     public CallQueue[] Suspected => [.. _suspected];
 
-    public CallQueue QueueOf(string participant) => _participants.GetValueOrDefault(participant)
-        ?? (_participants[participant] = new CallQueue(participant, Math.Max(1, settings.MaxAttempts / 4), settings));
+    public CallQueue QueueOf(string participant) => QueueOf(CallQueue.Scope.Participant, participant);
 
     public Ticket? FindExpired(TimeSpan now) => _waiting.Min is { } first && first.Deadline <= now ? first : null;
 
     public void Add(TimeSpan now, Ticket ticket)
     {
-        if (_process is not { Calls: > 0 })
-            _process = new CallQueue(participant: null, settings.MaxAttempts, settings);
         (ticket.Number, ticket.EnteredAt) = (++_tickets, now);
-        ticket.Queues = [.. ticket.Participants.Order(StringComparer.Ordinal).Select(QueueOf), _process];
+        var families = ticket.Participants.Select(CallQueue.FamilyOf).Distinct();
+        ticket.Queues =
+        [
+            .. ticket.Participants.Order(StringComparer.Ordinal).Select(QueueOf),
+            .. families.Order(StringComparer.Ordinal).Select(name => QueueOf(CallQueue.Scope.Family, name)),
+            QueueOf(CallQueue.Scope.Process, ""),
+        ];
         foreach (var queue in ticket.Queues)
             queue.Calls++;
     }
@@ -82,18 +84,9 @@ internal sealed class CallTable(CommitSettings settings)
         }
     }
 
-    /// <summary>Attempts that wait for a transaction in doubt must not keep out all others.</summary>
-    public void FreeStuckSlots(TimeSpan now)
-    {
-        var since = now - settings.SlotLifetime;
-        foreach (var stuck in _runningInSlots.Where(IsStuck).ToList())
-        {
-            FreeSlots(stuck);
-            Array.ForEach(stuck.Queues, queue => queue.Failed(stuck));
-        }
-
-        bool IsStuck(Ticket ticket) => ticket.AdmittedAt <= since && !ticket.Queues.Any(queue => queue.IsAdvancingTowards(ticket, since));
-    }
+    /// <summary>The attempts that have had their slots since this time, while their participants have finished no earlier one.</summary>
+    public Ticket[] FindStuck(TimeSpan since) =>
+        [.. _runningInSlots.Where(ticket => ticket.AdmittedAt <= since && !ticket.Queues.Any(q => q.IsAdvancingTowards(ticket, since)))];
 
     /// <summary>From now on, the participant's calls wait without any slot, so that they delay no other call.</summary>
     public void Suspect(TimeSpan now, string participant)
@@ -123,7 +116,14 @@ internal sealed class CallTable(CommitSettings settings)
     {
         if (queue.Tickets.Count > 0)
             _mayHaveRoom.Enqueue(queue);
-        else if (queue is { Calls: 0, Suspicion: null, Participant: { } unused })
-            _participants.Remove(unused);
+        else if (queue is { Calls: 0, Suspicion: null })
+            _queues.Remove(queue.Key);
+    }
+
+    private CallQueue QueueOf(CallQueue.Scope scope, string name)
+    {
+        var key = new CallQueue.Id(scope, name);
+        var slots = scope == CallQueue.Scope.Participant ? Math.Max(1, settings.MaxAttempts / 4) : settings.MaxAttempts;
+        return _queues.GetValueOrDefault(key) ?? (_queues[key] = new CallQueue(key, slots, settings));
     }
 }

@@ -12,6 +12,9 @@ internal sealed class Ticket(ImmutableArray<string> participants, long timestamp
 
     public TimeSpan Deadline => deadline;
 
+    /// <summary>Whether an earlier call can have used its id.</summary>
+    public bool IsRepeatable { get; init; }
+
     public static Comparer<Ticket> ByAge { get; } =
         Comparer<Ticket>.Create((one, other) => (one.Timestamp, one.Number).CompareTo((other.Timestamp, other.Number)));
 
@@ -58,8 +61,8 @@ internal sealed class Ticket(ImmutableArray<string> participants, long timestamp
 /// <param name="Fault">The cause of the refusal, if a participant's process has reported one.</param>
 internal sealed record Verdict(Ticket Ticket, Abort? Refusal = null, ParticipantFault? Fault = null) : IOutcome
 {
-    /// <summary>After a refusal, the position of a participant to ask for an earlier outcome; null if all are suspected.</summary>
-    public int? Responsive { get; init; }
+    /// <summary>The participant to ask for an earlier outcome in an overload; null if all are suspected, or too many calls ask.</summary>
+    public int? ToAsk { get; init; }
 }
 
 /// <summary>Send the question, look for a fault if it stays unanswered, and report with <see cref="Admission.Probed"/>.</summary>
@@ -67,4 +70,7 @@ internal sealed record ProbeDue(string Participant, TimeSpan Timeout) : IOutcome
 {
     /// <summary>The answer to a fenced lookup follows a write, so it shows that a vote can be stored. No request has the key 0.</summary>
     public Requests.Step.Lookup Question => new(Timeout, Key: 0, IsFenced: true, BarrierSeed: null);
+
+    /// <summary>Null unless the probe checks the participant's whole family for an outage.</summary>
+    public CallQueue? Family { get; init; }
 }

@@ -13,30 +13,13 @@ namespace Akka.Consensus.Transactions;
 /// <param name="settings">Timeouts and limits.</param>
 internal sealed class ReceiptLookups(Requests requests, Func<IReadOnlyList<NodeId>> voters, CommitSettings settings)
 {
-    private readonly SemaphoreSlim _forOverload = new(settings.MaxOverloadLookups);
-
     public async Task<ReceiptReport?[]> AskAsync(ImmutableArray<string> participants, Step.Lookup lookup, CancellationToken stop)
     {
+        // Such a call ends in doubt, which its caller may repeat without a pause.
         if (lookup.Skipped.Count == participants.Length)
-        {
-            // A caller may repeat an InDoubt without a pause of its own.
             await Task.Delay(settings.RetryInterval, stop).ConfigureAwait(false);
-            return new ReceiptReport?[participants.Length];
-        }
-
-        if (lookup.IsForOverload && !await _forOverload.WaitAsync(lookup.Timeout, stop).ConfigureAwait(false))
-            return new ReceiptReport?[participants.Length];
-        try
-        {
-            return await Task.WhenAll(participants.Select((name, index) =>
-                lookup.Skipped.Contains(index) ? Task.FromResult<ReceiptReport?>(null) : AskAsync(name, lookup, stop)))
-                .ConfigureAwait(false);
-        }
-        finally
-        {
-            if (lookup.IsForOverload)
-                _forOverload.Release();
-        }
+        return await Task.WhenAll(participants.Select((name, index) =>
+            lookup.Skipped.Contains(index) ? Task.FromResult<ReceiptReport?>(null) : AskAsync(name, lookup, stop))).ConfigureAwait(false);
     }
 
     public async Task<ReceiptReport?> AskAsync(string participant, Step.Lookup lookup, CancellationToken stop)

@@ -88,7 +88,7 @@ internal static class RequestMutants
         protected override Step.Lookup Lookup(TimeSpan now)
         {
             var lookup = base.Lookup(now);
-            return lookup.IsForOverload ? lookup with { Key = 0 } : lookup;
+            return lookup is { IsFenced: false, Skipped.Count: > 0 } ? lookup with { Key = 0 } : lookup;
         }
     }
 

@@ -72,7 +72,8 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     public TimeSpan Remaining(TimeSpan now) => deadline == TimeSpan.MaxValue ? deadline : now < deadline ? deadline - now : TimeSpan.Zero;
 
     /// <summary>What the call presents for admission.</summary>
-    public Ticket NewTicket(ImmutableArray<string> participants) => new(participants, _request.Timestamp, deadline);
+    public Ticket NewTicket(ImmutableArray<string> participants) =>
+        new(participants, _request.Timestamp, deadline) { IsRepeatable = _request.IsRepeatable };
 
     /// <summary>How long to wait for the answer to an attempt that begins now.</summary>
     public TimeSpan AnswerTimeout(TimeSpan now) => Deadline.After(Remaining(now), 2 * settings.MaxAnswerDelay);
@@ -125,7 +126,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         if (verdict.Fault is { } fault)
             return OnDiagnosis(now, participants, [fault]);
         _skipped = refusal.Cause == AbortCause.Overloaded
-            ? [.. Enumerable.Range(0, participants.Length).Where(index => index != verdict.Responsive)]
+            ? [.. Enumerable.Range(0, participants.Length).Where(index => index != verdict.ToAsk)]
             : [refusal.Participant!.Value];
         return OnAbort(now, refusal);
     }
@@ -184,7 +185,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
                 new(ExponentialBackoff.After(_barrierLookups++, shortest, timeout), _request.Key, IsFenced: true, _request.Timestamp),
             _ => new(timeout, _request.Key, IsFenced: true, BarrierSeed: null),
         };
-        return lookup with { Skipped = _skipped, IsForOverload = _phase == Phase.Overloaded };
+        return lookup with { Skipped = _skipped };
     }
 
     private static Step.Committed CommitOf(IReadOnlyDictionary<int, Operation?> results) =>

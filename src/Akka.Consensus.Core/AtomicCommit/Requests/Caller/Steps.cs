@@ -25,9 +25,6 @@ internal abstract record Step
         /// <summary>The positions of the participants that are not asked, and count as silent. A question would only harm them.</summary>
         public IReadOnlyCollection<int> Skipped { get; init; } = [];
 
-        /// <summary>Whether it counts against <see cref="CommitSettings.MaxOverloadLookups"/>. Without a turn, nobody responds.</summary>
-        public bool IsForOverload { get; init; }
-
         public GetReceipt ToQuestion(ClientId client, long number, string participant) =>
             new(client, number, participant, Key, IsFenced, BarrierSeed);
     }
