@@ -120,7 +120,7 @@ internal sealed record CommitSettings
     public RepeatBudget NewRepeatBudget() => new(16 * RepeatsPerInterval, RetryInterval / RepeatsPerInterval);
 
     /// <summary>How many refused calls of one process may ask for an earlier outcome. More would displace the commits.</summary>
-    public RepeatBudget NewOverloadLookupBudget() => new(1024, TimeSpan.FromSeconds(1) / Math.Max(512, 4.0 * MaxAttempts));
+    public RepeatBudget NewOverloadLookupBudget() => new(2048, new TimeSpan(TimeSpan.TicksPerSecond / Math.Max(256, 2L * MaxAttempts)));
 
     /// <summary>How long an attempt tolerates an unresponsive participant. It grows, so that a slow disk does not end every one.</summary>
     public TimeSpan MaxSilenceAfter(int timeouts) => ExponentialBackoff.After(timeouts, 8 * RetryInterval, 256 * RetryInterval);

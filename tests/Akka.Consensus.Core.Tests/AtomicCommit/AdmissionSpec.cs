@@ -143,16 +143,16 @@ public sealed class AdmissionSpec
     [Fact]
     public void Refused_calls_should_ask_at_a_limited_rate()
     {
-        for (var i = 0; i < 3000; i++)
+        for (var i = 0; i < 4000; i++)
             Enter(30, "hot");
-        Assert.Equal(1024, _refused.Count(refused => refused.Verdict.ToAsk is not null));
+        Assert.Equal(2048, _refused.Count(refused => refused.Verdict.ToAsk is not null));
         _refused.Clear();
 
         Pass(1);
         for (var i = 0; i < 3000; i++)
             Enter(30, "hot");
 
-        Assert.Equal(512, _refused.Count(refused => refused.Verdict.ToAsk is not null));
+        Assert.Equal(256, _refused.Count(refused => refused.Verdict.ToAsk is not null));
     }
 
     [Theory]
