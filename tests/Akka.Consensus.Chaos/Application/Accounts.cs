@@ -95,5 +95,8 @@ internal sealed class AccountReader(string number, TaskCompletionSource<Statemen
 /// <summary>Akka starts its SQL plugins at their first use, which is slow on shared cores. This lets that overlap with the join.</summary>
 internal sealed class JournalStarter : ReceivePersistentActor
 {
-    public override string PersistenceId => "unused";
+    // The first write compiles much code that a recovery does not need.
+    public JournalStarter() => Recover<RecoveryCompleted>(_ => Persist("started", _ => Context.Stop(Self)));
+
+    public override string PersistenceId { get; } = $"starter-{Guid.NewGuid():N}";
 }
