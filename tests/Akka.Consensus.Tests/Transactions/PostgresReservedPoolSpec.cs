@@ -55,6 +55,42 @@ public sealed class PostgresReservedPoolSpec(PostgresServer server)
     }
 
     [Fact]
+    public async Task On_a_full_server_a_decision_should_wait_for_a_busy_reserved_connection()
+    {
+        server.Execute("postgres", "CREATE ROLE pair LOGIN CONNECTION LIMIT 2");
+        await using var shared = NpgsqlDataSource.Create(_connection + "Username=pair");
+        await using var taken = await shared.OpenConnectionAsync();
+        await using var reserved = new ReservedPool(shared, _warnings.Add);
+        var busy = await reserved.OpenConnectionAsync();
+
+        var waiting = reserved.OpenConnectionAsync().AsTask();
+        await busy.DisposeAsync();
+
+        await using var next = await waiting.WaitAsync(Patience);
+        Assert.Empty(_warnings);
+    }
+
+    [Fact]
+    public async Task A_reserved_connection_should_use_a_rotated_password()
+    {
+        await using var owner = new NpgsqlConnection(_connection + "Pooling=false");
+        await owner.OpenAsync();
+        var rules = (string)(await ScalarAsync(owner, "SHOW hba_file"))!;
+        await File.WriteAllTextAsync(rules, "host all rotating all password\n" + await File.ReadAllTextAsync(rules));
+        await ScalarAsync(owner, "CREATE ROLE rotating LOGIN PASSWORD 'new'; SELECT pg_reload_conf()");
+        await using var shared = NpgsqlDataSource.Create(_connection + "Username=rotating;Password=old;Pooling=false");
+        await using var reserved = new ReservedPool(shared, _warnings.Add);
+        await UntilAsync(async () => await Record.ExceptionAsync(async () => await (await shared.OpenConnectionAsync()).DisposeAsync())
+            is PostgresException { SqlState: PostgresErrorCodes.InvalidPassword });
+
+        shared.Password = "new";
+
+        await using var connection = await reserved.OpenConnectionAsync();
+        Assert.Equal("rotating", await ScalarAsync(connection, "SELECT current_user::text"));
+        Assert.Empty(_warnings);
+    }
+
+    [Fact]
     public async Task An_unknown_data_source_should_cause_a_warning_and_the_use_of_its_pool()
     {
         await using var inner = NpgsqlDataSource.Create(_connection);

@@ -48,7 +48,11 @@ internal sealed record GetReceipt(ClientId Client, long Number, string Participa
 }
 
 /// <summary>A <see cref="GetReceipt"/> on its way from the voter to the participant.</summary>
-internal sealed record ReceiptQuery(ClientId Client, long Number, UInt128 Key, bool IsFenced, long? BarrierSeed = null) : IMessage;
+internal sealed record ReceiptQuery(ClientId Client, long Number, UInt128 Key, bool IsFenced, long? BarrierSeed = null) : IMessage
+{
+    /// <summary>Whether it only asks if the participant can vote. See <see cref="Backpressure.ProbeDue"/>.</summary>
+    public bool IsProbe => Key == 0;
+}
 
 /// <summary>A participant's receipt; null if it has none, and no attempt of the request is queued or in doubt there.</summary>
 internal sealed record ReceiptReport(ClientId Client, long Number, Receipt? Receipt) : IReply

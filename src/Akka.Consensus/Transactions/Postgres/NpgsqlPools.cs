@@ -43,6 +43,14 @@ internal static class NpgsqlPools
         }
     }
 
+    /// <summary>An application may rotate its password by the source's <c>Password</c>, which has no getter.</summary>
+    public static void CopyPassword(DbDataSource source, DbDataSource copy)
+    {
+        var field = source.GetType().Assembly.GetType("Npgsql.NpgsqlDataSource")?.GetField("_password", Members);
+        if (field?.GetValue(source) is { } password)
+            field.SetValue(copy, password);
+    }
+
     private static object Create(Type type, params object[] arguments) =>
         Activator.CreateInstance(type, Members | BindingFlags.OptionalParamBinding, binder: null, arguments, culture: null)!;
 }

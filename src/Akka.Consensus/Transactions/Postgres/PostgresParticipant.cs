@@ -215,10 +215,10 @@ public sealed partial class PostgresParticipant : ParticipantActor
     }
 
     /// <summary>
-    /// A query for the key 0 is a caller's probe. An answer would admit its calls, which would hold the keys of other participants while
+    /// An answer to a probe would admit calls, which would hold the keys of other participants while
     /// this one cannot vote. Other queries need only the journal.
     /// </summary>
-    private protected override bool Ignores(Core.IMessage message) => !_hasBegun && message is ReceiptQuery query && query.Key == 0;
+    private protected override bool Ignores(Core.IMessage message) => !_hasBegun && message is ReceiptQuery { IsProbe: true };
 
     /// <summary>
     /// Begins when all earlier attempts without a vote are rolled back. If one outlived a new attempt at the same transaction, the next

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 
 namespace Akka.Consensus.Transactions.Postgres;
@@ -14,7 +15,10 @@ internal sealed class ReservedPool(DbDataSource shared, Action<string> warn) : D
     private const int Size = 4;
     private const string TooManyConnections = "53300";
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
     private readonly DbDataSource? _own = NpgsqlPools.TryCopy(shared, Size);
+    private int _inUse;
 
     public override string ConnectionString => (_own ?? shared).ConnectionString;
 
@@ -25,7 +29,7 @@ internal sealed class ReservedPool(DbDataSource shared, Action<string> warn) : D
         try
         {
             if (_own is not null)
-                return await _own.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+                return await OpenOwnAsync(_own, cancellationToken).ConfigureAwait(false);
             warn($"The data source {shared.GetType()} cannot be copied. Pass an NpgsqlDataSource of Npgsql 8 to 10, or a data source that "
                 + $"nothing else uses, with at least {PostgresParticipant.MaxPreparing + Size} connections.");
         }
@@ -42,5 +46,32 @@ internal sealed class ReservedPool(DbDataSource shared, Action<string> warn) : D
     {
         _own?.Dispose();
         base.Dispose(disposing);
+    }
+
+    /// <summary>A full server keeps the pool from growing. Its busy connections will be free sooner than the application's.</summary>
+    private async Task<DbConnection> OpenOwnAsync(DbDataSource own, CancellationToken cancellationToken)
+    {
+        NpgsqlPools.CopyPassword(shared, own);
+        while (true)
+        {
+            var wasInUse = Volatile.Read(ref _inUse) > 0;
+            try
+            {
+                var connection = await own.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+                Interlocked.Increment(ref _inUse);
+                connection.StateChange += OnClosed;
+                return connection;
+            }
+            catch (DbException full) when (full.SqlState == TooManyConnections && (wasInUse || Volatile.Read(ref _inUse) > 0))
+            {
+                await Task.Delay(RetryPause, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private void OnClosed(object connection, StateChangeEventArgs change)
+    {
+        ((DbConnection)connection).StateChange -= OnClosed;
+        Interlocked.Decrement(ref _inUse);
     }
 }
