@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
@@ -216,6 +217,23 @@ public sealed class AdmissionSpec
         Pass(5);
         Probed("broken", hasResponded: true);
         Assert.Equal([later], _running);
+    }
+
+    [Fact]
+    public void A_call_that_resolves_a_failure_should_wait_for_the_repair()
+    {
+        var execution = new Execution(new RequestTag(1, 0, 0, IsRepeatable: true), TimeSpan.MaxValue, new CommitSettings());
+        execution.OnAbort(_now, new Abort(AbortCause.Failed, 0, "why"));
+        Miss(Enter(30, "broken"));
+        _admission.Enter(_now, execution.NewTicket(["broken"]), _effects);
+        Collect();
+
+        Probed("broken", hasResponded: false, new ParticipantFault("broken", "cannot recover."));
+        Pass(6);
+        Probed("broken", hasResponded: true);
+
+        Assert.Empty(_refused);
+        Assert.Single(_running);
     }
 
     /// <summary>One participant commits its attempts in order. An attempt that runs out of time has cost it as much as a commit.</summary>

@@ -70,7 +70,7 @@ public sealed class ExecutionSpec
     [InlineData("only asks", true, false)]
     [InlineData("is forgotten", true, false)]
     [InlineData("Failed", true, true)]
-    [InlineData("resolves an overload", true, true)]
+    [InlineData("resolves an overload", false, false)]
     public void A_lookup_should_write_only_what_its_answer_needs(string call, bool isFenced, bool raisesBarrier)
     {
         var lookup = Assert.IsType<Step.Lookup>(Reach(call, new Execution(Tag, Deadline, new CommitSettings()), TimeSpan.Zero));
@@ -84,6 +84,15 @@ public sealed class ExecutionSpec
         var execution = new Execution(Tag with { IsRepeatable = false }, Deadline, new CommitSettings());
 
         Assert.Equal("Aborted Overloaded", Describe(Reach("gets no turn", execution, TimeSpan.Zero)));
+    }
+
+    [Fact]
+    public void A_fetched_result_should_stay_although_its_participant_drops_it()
+    {
+        var (execution, commit) = (new Execution(Tag, Deadline, new CommitSettings()), ReportOf("commit")!);
+        execution.OnReceipts(TimeSpan.Zero, [commit with { Receipt = commit.Receipt! with { Result = Operation.None } }, null]);
+
+        Assert.Equal("Committed 2", Describe(execution.OnReceipts(TimeSpan.Zero, [ReportOf("dropped"), commit])));
     }
 
     /// <summary>Leads a call to its first lookup. The name of a cause stands for an attempt that was aborted for it.</summary>

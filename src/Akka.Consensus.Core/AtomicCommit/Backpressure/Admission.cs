@@ -142,7 +142,7 @@ internal class Admission(CommitSettings settings)
         else
         {
             queue.Suspicion = new Suspicion(ProbeAt: now + settings.SlotLifetime);
-            foreach (var ticket in queue.Tickets.ToList())
+            foreach (var ticket in queue.Tickets.Where(ticket => !ticket.AwaitsRepair).ToList())
             {
                 _calls.Remove(ticket);
                 effects.Tell(new Verdict(ticket, fault.ToAbort(ticket.Participants), fault));

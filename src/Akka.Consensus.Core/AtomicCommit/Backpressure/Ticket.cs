@@ -15,6 +15,9 @@ internal sealed class Ticket(ImmutableArray<string> participants, long timestamp
     /// <summary>Whether an earlier call can have used its id.</summary>
     public bool IsRepeatable { get; init; }
 
+    /// <summary>Whether it keeps waiting after a fault is found. It knows of one already, and would only ask again.</summary>
+    public bool AwaitsRepair { get; init; }
+
     public static Comparer<Ticket> ByAge { get; } =
         Comparer<Ticket>.Create((one, other) => (one.Timestamp, one.Number).CompareTo((other.Timestamp, other.Number)));
 

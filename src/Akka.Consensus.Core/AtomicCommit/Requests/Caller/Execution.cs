@@ -46,6 +46,9 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         /// <summary>It is refused for overload. It looks for an earlier outcome once, and must cause no write.</summary>
         Overloaded,
 
+        /// <summary>It repeats that lookup for an earlier call, until a participant responds or the time is up.</summary>
+        ResolvingOverload,
+
         /// <summary>It has failed otherwise. One participant must raise a barrier against the attempts of earlier calls.</summary>
         GivingUp,
     }
@@ -72,8 +75,11 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     public TimeSpan Remaining(TimeSpan now) => deadline == TimeSpan.MaxValue ? deadline : now < deadline ? deadline - now : TimeSpan.Zero;
 
     /// <summary>What the call presents for admission.</summary>
-    public Ticket NewTicket(ImmutableArray<string> participants) =>
-        new(participants, _request.Timestamp, deadline) { IsRepeatable = _request.IsRepeatable };
+    public Ticket NewTicket(ImmutableArray<string> participants) => new(participants, _request.Timestamp, deadline)
+    {
+        IsRepeatable = _request.IsRepeatable,
+        AwaitsRepair = _abort?.Cause == AbortCause.Failed,
+    };
 
     /// <summary>How long to wait for the answer to an attempt that begins now.</summary>
     public TimeSpan AnswerTimeout(TimeSpan now) => Deadline.After(Remaining(now), 2 * settings.MaxAnswerDelay);
@@ -146,7 +152,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         {
             AbortCause.Repeated => Phase.Recalling,
             AbortCause.Refused when _request.IsRepeatable => Phase.Refused,
-            AbortCause.Overloaded when _phase == Phase.Attempting => Phase.Overloaded,
+            AbortCause.Overloaded => _phase == Phase.Attempting ? Phase.Overloaded : Phase.ResolvingOverload,
             _ => Phase.GivingUp,
         };
         return Lookup(now);
@@ -158,7 +164,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         var before = _phase;
         var receipts = reports.Select((report, index) => (Index: index, Item: report?.Receipt!)).Where(r => r.Item is not null).ToList();
         foreach (var (index, receipt) in receipts.Where(r => r.Item.Refusal is null && IsOwn(r.Item)))
-            (_results[index], _phase) = (receipt.Result, Phase.Committed);
+            (_results[index], _phase) = (_results.GetValueOrDefault(index) ?? receipt.Result, Phase.Committed);
         var silent = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => r.Index).ToList();
         if (_phase != Phase.Committed)
             return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, silent, silent.Count < reports.Count);
@@ -180,7 +186,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         var timeout = TimeSpan.FromTicks(Math.Clamp(Remaining(now).Ticks, shortest.Ticks, longest.Ticks));
         Step.Lookup lookup = _phase switch
         {
-            Phase.Refused or Phase.Overloaded => new(shortest, _request.Key, IsFenced: false, BarrierSeed: null),
+            Phase.Refused or Phase.Overloaded or Phase.ResolvingOverload => new(shortest, _request.Key, IsFenced: false, BarrierSeed: null),
             Phase.GivingUp =>
                 new(ExponentialBackoff.After(_barrierLookups++, shortest, timeout), _request.Key, IsFenced: true, _request.Timestamp),
             _ => new(timeout, _request.Key, IsFenced: true, BarrierSeed: null),
@@ -204,7 +210,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     private Step WithoutReceipt(TimeSpan now, List<int> silent, bool hasAnyResponded) => _phase switch
     {
         Phase.Refused => new Step.Aborted(_abort!),
-        Phase.Overloaded when hasAnyResponded => new Step.Aborted(_abort! with { Reason = ExplainOwn(_abort) }),
+        Phase.Overloaded or Phase.ResolvingOverload when hasAnyResponded => new Step.Aborted(_abort! with { Reason = ExplainOwn(_abort) }),
         Phase.Overloaded => new Step.InDoubt(_abort),
         Phase.GivingUp when hasAnyResponded => GiveUp(silent.Cast<int?>().FirstOrDefault()),
         _ when now < deadline && silent.Except(_skipped).ToList() is [var awaited, ..] => new Step.Await(awaited),
