@@ -20,6 +20,7 @@ internal static partial class Samples
             Committed done => done.HasResults() ? $"ada has {done.ResultOf<Balance>("ada").Amount} left" : "transferred",
             Aborted { Kind: AbortKind.Refused } refused => $"refused: {refused.Reason}",
             Aborted aborted => $"this call failed ({aborted.Kind}): repeat it with the same id",
+            InDoubt { Reason: { } reason } => $"not known: {reason}",
             _ => "not known: repeat it with the same id",
         };
         // sample end
