@@ -77,7 +77,7 @@ internal static class MovableParticipants
     public static void ThrowIfShuttingDown(ActorSystem system, string subject)
     {
         if (system.WhenTerminated.IsCompleted)
-            throw Client.SystemTermination.Failure;
+            throw new ObjectDisposedException(system.Name, $"{subject} is unavailable, because the ActorSystem has terminated.");
 
         // A member that is downed or told to leave may stop these actors before its shutdown begins.
         var isLeaving = Cluster.Cluster.Get(system).SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting or MemberStatus.Down;
