@@ -30,6 +30,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether each member has a witness directory.</summary>
     public bool ProvesExits { get; init; }
 
+    /// <summary>Whether the members have the manual's settings for a faster failover without a witness.</summary>
+    public bool HasShortSessions { get; init; }
+
     /// <summary>Whether the voters are processes of the CLI. The application then uses TLS, and gets a new port at each start.</summary>
     public bool HasStandaloneVoters { get; init; }
 
@@ -85,5 +88,5 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
         : HasStandaloneVoters ? $"standalone voters, TLS, {Clients} members"
         : (HasSeats ? $"seats {Seats}, takeover-wait {TakeoverWait} s" : $"nodes {Voters + Learners}, other members {Clients}")
             + $", {(HasOurTransport ? "our" : "Akka's")} transport"
-            + (HasBank ? ", a bank" : "") + (ProvesExits ? ", witness directories" : "");
+            + (HasBank ? ", a bank" : "") + (ProvesExits ? ", witness directories" : "") + (HasShortSessions ? ", short sessions" : "");
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
@@ -14,11 +15,7 @@ if (args is [Member.Command, var index, var layout])
 
 var seeds = new Argument<int[]>("SEED") { Description = "By default, one random seed.", DefaultValueFactory = _ => [Random.Shared.Next()] };
 var seconds = new Option<int>("--seconds") { Description = "How long each seed injects faults.", DefaultValueFactory = _ => 180 };
-seconds.Validators.Add(given =>
-{
-    if (given.GetValueOrDefault<int>() < 1)
-        given.AddError("--seconds must be at least 1.");
-});
+seconds.Validators.Add(RequirePositive);
 var seeded = new Command("seeds", "Inject overlapping faults that a seed generates.") { seeds, seconds };
 seeded.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(seeds), seed => seed % 11 == 0
     ? SeededSeats.RunAsync(seed, parsed.GetValue(seconds))
@@ -28,15 +25,23 @@ var scenarios = Scenarios.All.ToDictionary(scenario => scenario.Name);
 var names = new Argument<string[]>("NAME") { DefaultValueFactory = _ => [.. scenarios.Keys] }.AcceptOnlyFromAmong([.. scenarios.Keys]);
 var plain = new Option<bool>("--plain") { Description = "Run each scenario with plain Akka too, and compare the figures." };
 var noPlain = new Option<bool>("--no-plain") { Description = "Run only with Akka.Consensus. This is the default." };
-var named = new Command("scenarios", "Run named faults.") { names, plain, noPlain };
+var rounds = new Option<int>("--rounds") { Description = "How often each scenario runs.", DefaultValueFactory = _ => 1 };
+rounds.Validators.Add(RequirePositive);
+var named = new Command("scenarios", "Run named faults.") { names, plain, noPlain, rounds };
 named.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(names),
-    name => scenarios[name].CompareAsync(parsed.GetValue(plain) && !parsed.GetValue(noPlain))));
+    name => scenarios[name].CompareAsync(parsed.GetValue(plain) && !parsed.GetValue(noPlain), parsed.GetValue(rounds))));
 
 var list = new Command("list", "Print the names of the scenarios.");
 list.SetAction(_ => Console.WriteLine(string.Join('\n', scenarios.Keys)));
 
 var root = new RootCommand("The chaos test for applications, on real processes. Linux only.") { seeded, named, list };
 return await root.Parse(args).InvokeAsync();
+
+static void RequirePositive(OptionResult given)
+{
+    if (given.GetValueOrDefault<int>() < 1)
+        given.AddError($"{given.Option.Name} must be at least 1.");
+}
 
 async Task<int> RunEachAsync<T>(T[] items, Func<T, Task<bool>> passes)
 {

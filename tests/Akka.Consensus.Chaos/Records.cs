@@ -19,6 +19,7 @@ namespace Akka.Consensus.Chaos;
 [JsonDerivedType(typeof(Locked), "locked")]
 [JsonDerivedType(typeof(Counted), "counted")]
 [JsonDerivedType(typeof(Decided), "decided")]
+[JsonDerivedType(typeof(Passed), "passed")]
 internal abstract record Record
 {
     public const string LineStart = "{\"$type\"";
@@ -44,6 +45,18 @@ internal sealed record Probed : Record;
 
 /// <summary>An actor has responded to a request of this member.</summary>
 internal sealed record Reached(string Actor, double SentAt) : Record;
+
+internal enum Milestone
+{
+    SystemStarted,
+    Up,
+    Downed,
+    Removed,
+    CoordinatorActive,
+}
+
+/// <summary>This member has observed a step of a start or a failover.</summary>
+internal sealed record Passed(Milestone Milestone) : Record;
 
 internal sealed record BulkReceived : Record;
 

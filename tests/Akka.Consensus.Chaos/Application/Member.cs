@@ -31,6 +31,11 @@ internal sealed class Member(Layout layout, int index)
         }
         """;
 
+    private const string ShortSessions = """
+        akka.consensus.client.session-ttl = 4s
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 2s
+        """;
+
     public async Task RunAsync()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
@@ -136,6 +141,8 @@ internal sealed class Member(Layout layout, int index)
         var connection = layout.HasSeats ? $"Host={Layout.DatabaseHost};Username=postgres;Database={layout.DatabaseName}" : null;
         if (connection is not null)
             akka.WithSqlPersistence(connection, "PostgreSQL").AddHocon(Ledger.Settings, HoconAddMode.Prepend);
+        if (layout.HasShortSessions)
+            akka.AddHocon(ShortSessions, HoconAddMode.Prepend);
         var options = Options();
         options.WitnessDirectory = layout.ProvesExits ? Layout.WitnessDirectoryOf(Environment.CurrentDirectory, index) : null;
         akka.WithConsensus(options).WithConsensusReadinessCheck();
@@ -183,6 +190,7 @@ internal sealed class Member(Layout layout, int index)
     }
 
     private void AddActors(AkkaConfigurationBuilder akka) => akka
+        .WithActors((system, _) => system.ActorOf(Props.Create<Milestones>()))
         .WithSingleton<IdleKey>("idle", PropsOf(ActorNames.Singleton))
         .WithSingleton<BusyKey>("busy", PropsOf(ActorNames.BusySingleton))
         .WithShardRegion<EntityKey>("entity", PropsOf, new ShardPerEntity(), new ShardOptions

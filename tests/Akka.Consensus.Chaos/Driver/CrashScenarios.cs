@@ -2,10 +2,13 @@ using Akka.Consensus.Chaos.Application;
 
 namespace Akka.Consensus.Chaos.Driver;
 
-/// <summary>Measures how soon the singleton and all shards respond again. Each figure lists its rounds.</summary>
+/// <summary>Measures how soon the singleton and all shards respond after a start or a crash, and prints a timeline of each.</summary>
 internal static class CrashScenarios
 {
-    private const int Rounds = 3;
+    private const int Repeats = 3;
+    private const int Shards = 14;
+    private const int ManyShards = 1000;
+    private const double StartLimit = 60;
 
     private static readonly Layout Five = new(Learners: 2) { Backlog = 0, ProvesExits = true };
 
@@ -18,48 +21,82 @@ internal static class CrashScenarios
 
     public static IEnumerable<Scenario> All => new Scenario[]
     {
-        new("witness", Five, (run, _) => CrashAsync(run, Crash.Witnessed)),
-        new("witness-15-members", Five with { Clients = 10 }, (run, _) => CrashAsync(run, Crash.Witnessed)),
-        new("witness-1000-shards", Five, (run, _) => CrashAsync(run, Crash.Witnessed, shards: 1000)),
-        new("kill-and-restart", Five, (run, _) => CrashAsync(run, Crash.Restarted)),
-        new("lost-host", Five, (run, _) => CrashAsync(run, Crash.LostHost)),
-        new("restart-all", Five with { ProvesExits = false }, (run, _) => RestartAllAsync(run)),
-    }.Select(scenario => scenario with { HasOwnFigures = true });
+        new("failover", Five, (run, _) => MeasureAllAsync(run)),
+        new("seats-failover", Five with { Seats = 5 }, (run, _) => CrashAsync(run, Crash.Witnessed)),
+        Repeated("witness", Five, run => CrashAsync(run, Crash.Witnessed)),
+        Repeated("witness-15-members", Five with { Clients = 10 }, run => CrashAsync(run, Crash.Witnessed)),
+        Repeated("witness-1000-shards", Five, run => CrashAsync(run, Crash.Witnessed, ManyShards)),
+        Repeated("kill-and-restart", Five, run => CrashAsync(run, Crash.Restarted)),
+        Repeated("lost-host", Five, run => CrashAsync(run, Crash.LostHost)),
+        Repeated("lost-host-short-sessions", Five with { HasShortSessions = true }, run => CrashAsync(run, Crash.LostHost)),
+        Repeated("restart-all", Five with { ProvesExits = false }, RestartAllAsync),
+    }.Select(scenario => scenario with { HasOwnFigures = true, ObserveStartAsync = run => MeasureStartAsync(run, "the first start") });
 
-    private static async Task CrashAsync(Run run, Crash crash, int shards = 20)
+    private static Scenario Repeated(string name, Layout layout, Func<Run, Task> measure) => new(name, layout, async (run, _) =>
     {
-        var deployment = run.Deployment;
-        string[] actors = [ActorNames.Singleton, .. Enumerable.Range(0, shards).Select(i => $"entity:{i}")];
-        for (var round = 0; round < Rounds; round++)
+        for (var i = 0; i < Repeats; i++)
+            await measure(run);
+    });
+
+    /// <summary>The many shards come last in the life of a cluster, because they would slow each later event.</summary>
+    private static async Task MeasureAllAsync(Run run)
+    {
+        await CrashAsync(run, Crash.Witnessed);
+        await CrashAsync(run, Crash.Restarted);
+        await CrashAsync(run, Crash.Witnessed, ManyShards);
+        await RestartAllAsync(run);
+        if (!run.IsControl)
         {
-            var (victim, name) = (deployment[deployment.Oldest], $"round-{round}");
-            var caller = deployment.Processes.First(process => process != victim && process.ExitedAt is null);
-            SetQuiet(deployment, true);
-            await ReachAsync(run, caller, actors);
-            if (!run.IsControl)
-                await QueueForLockAsync(run, name, victim, caller);
-            if (!run.IsControl && crash == Crash.Witnessed)
-                deployment.Witnesses.Start(victim.Index);
-
-            // A member judges others only after one session-ttl, and the witness has to connect.
-            await Faults.Seconds(crash == Crash.LostHost ? 10 : 5);
-            var killedAt = await KillAsync(run, victim, crash);
-            var reachedAt = await ReachAsync(run, caller, actors);
-            Add(run, "until the singleton responds, s", $"{reachedAt[ActorNames.Singleton] - killedAt:0.0}");
-            Add(run, "until all respond, s", $"{reachedAt.Values.Max() - killedAt:0.0}");
-            if (caller.Recorded<Locked>().FirstOrDefault(locked => locked.Name == name) is { } granted)
-            {
-                var wasLeader = granted.Leader?.StartsWith($"node-{victim.Index}~", StringComparison.Ordinal) == true;
-                Add(run, "until a waiter has its lock, s", $"{granted.At - killedAt:0.00}{(wasLeader ? " (leader)" : "")}");
-            }
-
-            if (crash == Crash.LostHost)
-                deployment.Network.Change(LinksOf(deployment, victim), resets: false, isCut: false);
-            if (crash != Crash.Restarted)
-                deployment.Release(victim.Index);
-            SetQuiet(deployment, false);
-            await run.RecoverAsync(limit: 60);
+            run.Deployment.Layout = run.Deployment.Layout with { HasShortSessions = true };
+            await ReplaceAllAsync(run);
+            await run.RecoverAsync(StartLimit);
         }
+
+        await CrashAsync(run, Crash.LostHost);
+    }
+
+    private static string[] ActorsWith(int shards) => [ActorNames.Singleton, .. Enumerable.Range(0, shards).Select(i => $"entity:{i}")];
+
+    private static async Task CrashAsync(Run run, Crash crash, int shards = Shards)
+    {
+        var (deployment, actors) = (run.Deployment, ActorsWith(shards));
+        var (victim, name) = (deployment[deployment.Oldest], $"held/{Guid.NewGuid()}");
+        var caller = deployment.Processes.First(process => process != victim && process.ExitedAt is null);
+        SetQuiet(deployment, true);
+        await ReachAsync(run, caller, actors);
+        if (!run.IsControl)
+            await QueueForLockAsync(run, name, victim, caller);
+        if (!run.IsControl && crash == Crash.Witnessed)
+            deployment.Witnesses.Start(victim.Index);
+
+        // A member judges others only after one session-ttl, and the witness has to connect.
+        await Faults.Seconds(crash == Crash.LostHost ? 10 : 5);
+        var killedAt = await KillAsync(run, victim, crash);
+        var responses = await ReachAsync(run, caller, actors);
+        var title = crash switch
+        {
+            Crash.Witnessed => $"a crash with {shards} shards",
+            Crash.Restarted => "a crash and a restart",
+            _ => "a lost host",
+        };
+        var timeline = new Timeline(run, killedAt);
+        Add(run, $"{title}, s", $"{responses.Values.Max() - killedAt:0.0}");
+        Add(run, $"{title}: singleton, s", $"{responses[ActorNames.Singleton] - killedAt:0.0}");
+        if (caller.Recorded<Locked>().FirstOrDefault(locked => locked.Name == name) is { } granted)
+        {
+            var role = granted.Leader?.StartsWith($"node-{victim.Index}~", StringComparison.Ordinal) == true ? " (leader)" : "";
+            Add(run, $"{title}: lock, s", $"{granted.At - killedAt:0.00}{role}");
+            timeline.Add(crash == Crash.LostHost ? $"the session has expired{role}" : $"the exit is proven{role}", granted.At);
+        }
+
+        timeline.Print(title, responses);
+        deployment.Witnesses.Kill(victim.Index);
+        if (crash == Crash.LostHost)
+            deployment.Network.Change(LinksOf(deployment, victim), resets: false, isCut: false);
+        if (crash != Crash.Restarted)
+            deployment.Release(victim.Index);
+        SetQuiet(deployment, false);
+        await run.RecoverAsync(StartLimit);
     }
 
     private static async Task QueueForLockAsync(Run run, string name, MemberProcess holder, MemberProcess waiter)
@@ -83,21 +120,31 @@ internal static class CrashScenarios
 
     private static async Task RestartAllAsync(Run run)
     {
+        await ReplaceAllAsync(run);
+        await MeasureStartAsync(run, "a start after a stop");
+        await run.RecoverAsync();
+    }
+
+    private static async Task ReplaceAllAsync(Run run)
+    {
         var (deployment, members) = (run.Deployment, run.Deployment.Members.ToList());
-        for (var round = 0; round < Rounds; round++)
-        {
-            members.ForEach(deployment.Hold);
-            await Task.WhenAll(members.Select(member => run.Faults.StopAsync(member, Signal.Terminate, 0)));
-            var startedAt = Record.Now;
-            members.ForEach(deployment.Release);
-            await run.UntilAsync(() => members.TrueForAll(member => deployment[member].ExitedAt is null), "A member does not start.");
-            SetQuiet(deployment, true);
-            var reached = await Task.WhenAll(members.Select(member => ReachAsync(run, deployment[member], [.. ActorNames.Idle])));
-            Add(run, "until all respond, s", $"{reached.Max(times => times.Values.Max()) - startedAt:0.0}");
-            Add(run, "oldest member", $"{deployment.Oldest}");
-            SetQuiet(deployment, false);
-            await run.RecoverAsync();
-        }
+        members.ForEach(deployment.Hold);
+        await Task.WhenAll(members.Select(member => run.Faults.StopAsync(member, Signal.Terminate, 0)));
+        members.ForEach(deployment.Release);
+        await run.UntilAsync(() => members.TrueForAll(member => deployment[member].ExitedAt is null), "A member does not start.");
+    }
+
+    /// <summary>An actor counts when it has responded to every member.</summary>
+    private static async Task MeasureStartAsync(Run run, string title)
+    {
+        var (processes, actors) = (run.Deployment.Members.Select(member => run.Deployment[member]).ToList(), ActorsWith(Shards));
+        var startedAt = processes.Min(process => process.StartedAt);
+        SetQuiet(run.Deployment, true);
+        var reached = await Task.WhenAll(processes.Select(process => ReachAsync(run, process, actors)));
+        var responses = actors.ToDictionary(actor => actor, actor => reached.Max(times => times[actor]));
+        Add(run, $"{title}, s", $"{responses.Values.Max() - startedAt:0.0}");
+        new Timeline(run, startedAt).Print(title, responses);
+        SetQuiet(run.Deployment, false);
     }
 
     /// <returns>When each actor has first responded to a new request.</returns>

@@ -14,19 +14,32 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     /// <summary>Whether the usual figures of an outage are left out.</summary>
     public bool HasOwnFigures { get; init; }
 
-    /// <summary>Prints the figures side by side.</summary>
+    /// <summary>Runs while the first processes start.</summary>
+    public Func<Run, Task> ObserveStartAsync { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Alternates between the two systems, each time with a new cluster, and prints the figures side by side.</summary>
     /// <returns>Whether there was no violation.</returns>
-    public async Task<bool> CompareAsync(bool withPlain)
+    public async Task<bool> CompareAsync(bool withPlain, int rounds)
     {
-        var plain = withPlain && !Layout.IsPlain && !Layout.HasBank && !Layout.HasSeats
-            ? (await MeasureAsync(Layout with { IsPlain = true })).Figures
-            : [];
-        var (ours, hasPassed) = await MeasureAsync(Layout);
+        List<KeyValuePair<string, string>> plain = [], ours = [];
+        var hasPassed = true;
+        for (var round = 0; round < rounds; round++)
+        {
+            if (withPlain && !Layout.IsPlain && !Layout.HasBank && !Layout.HasSeats)
+                plain.AddRange((await MeasureAsync(Layout with { IsPlain = true })).Figures);
+            var result = await MeasureAsync(Layout);
+            ours.AddRange(result.Figures);
+            hasPassed &= result.HasPassed;
+        }
+
         Console.WriteLine($"| {Name,-32} | plain Akka | Akka.Consensus |");
-        foreach (var (figure, value) in ours)
-            Console.WriteLine($"| {figure,-32} | {plain.GetValueOrDefault(figure),10} | {value,14} |");
+        foreach (var figure in ours.Select(figure => figure.Key).Distinct())
+            Console.WriteLine($"| {figure,-32} | {ValuesOf(plain, figure),10} | {ValuesOf(ours, figure),14} |");
         return hasPassed;
     }
+
+    private static string ValuesOf(List<KeyValuePair<string, string>> figures, string name) =>
+        string.Join(", ", figures.Where(figure => figure.Key == name).Select(figure => figure.Value));
 
     private static bool HasItsVoters(Deployment deployment) =>
         deployment.Voters.Count == Layout.MaxVoters || Layout.Voters + deployment.Layout.Learners < Layout.MaxVoters;
@@ -56,6 +69,7 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     {
         Deployment.Say($"{Name}: {layout}");
         await using var run = new Run(layout) { IsControl = layout != Layout };
+        await ObserveStartAsync(run);
         await run.StartAsync();
         if (!run.HasPassed)
             return ([], false);
