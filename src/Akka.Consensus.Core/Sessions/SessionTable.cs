@@ -99,7 +99,10 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             case CloseSession close when _sessions.TryGetValue(close.Session, out var asked) && !MayUse(asked.Secret, close.Secret):
                 break; // another client's session
             case CloseSession close:
-                if (!End(index, close.Session, close.IsLost ? SessionEnd.Expired : SessionEnd.Closed, effects))
+                // End notifies only the session's own client. A witness would learn of the end when it repeats its command.
+                var isOwn = _sessions.TryGetValue(close.Session, out var closing) && closing.View.Client == close.Client;
+                End(index, close.Session, close.IsLost ? SessionEnd.Expired : SessionEnd.Closed, effects);
+                if (!isOwn)
                     effects.Send(RoleAddress.Client(close.Client), new SessionEnded(close.Session) { Applied = index });
                 break;
             case ExpireSession expire:

@@ -181,6 +181,17 @@ public sealed class SessionTableSpec
     }
 
     [Fact]
+    public void A_witness_should_learn_from_its_first_command_that_the_session_has_ended()
+    {
+        var (session, witness) = (Open(), new ClientId("witness"));
+
+        _table.Apply(new LogIndex(++_index), new CloseSession(witness, session) { IsLost = true }, _effects);
+
+        Assert.Equal([RoleAddress.Client(Client), RoleAddress.Client(witness)],
+            _effects.Items.Where(effect => effect.Message is SessionEnded).Select(effect => effect.To));
+    }
+
+    [Fact]
     public void A_reminder_should_be_bounded_in_bytes()
     {
         var (holder, waiter) = (Open(), Open());

@@ -21,11 +21,14 @@ internal static class ExitReport
         using var visible = CancellationTokenSource.CreateLinkedTokenSource(stop);
         visible.CancelAfter(Patience);
         var closing = client.CloseOtherAsync(exited.Session, exited.Secret, Patience, stop);
-        await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // The voters accept this only once the member's session has ended.
+        // The voters accept the downing only once the member's session has ended. A client without a session of its own need not wait for
+        // that: it opens one first, and that command follows the closing in the same message.
+        if (client.Current.Lease is not null)
+            await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var downing = exited.Member.Length == 0 ? Task.CompletedTask : ReservedLock.HoldAsync(client,
             new Acquire(ClusterLocks.Downed(exited.Member), Waits: true), ClusterLocks.Exited, granted: _ => { }, visible.Token);
+        await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (closing.IsCompletedSuccessfully)
         {
             log($"Closed session {exited.Session.Value}, whose process has stopped.");
