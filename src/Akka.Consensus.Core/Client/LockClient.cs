@@ -81,6 +81,14 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     /// <summary>Whether there is no session and nothing is pending. Ticks are not needed until the next call.</summary>
     public bool IsIdle => _session is null && _operations is { Count: 0, Refused.IsEmpty: true } && _queries.Count == 0 && _dead.IsEmpty;
 
+    /// <summary>For how long a tick has no effect, unless another call comes first. Zero if the client needs regular ticks.</summary>
+    public TimeSpan QuietFor(TimeSpan now)
+    {
+        var isBusy = _isClosing || _queries.Count > 0 || !_dead.IsEmpty || !_operations.AreQuiet;
+        var isOverloaded = ShortestAdmittedWait(now) > TimeSpan.Zero;
+        return !isBusy && !isOverloaded && _session?.QuietUntil is { } until && until > now ? until - now : TimeSpan.Zero;
+    }
+
     /// <summary>An acquire that may wait less is refused for overload, unless its owner holds a lock. Zero without an overload.</summary>
     public TimeSpan ShortestAdmittedWait(TimeSpan now) => _operations.ShortestAdmittedWait(now);
 
@@ -198,7 +206,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         _operations.Lose(_operations.HeldWithDelay(), LossReason.SessionEnded, effects);
         _operations.AbandonUnsent(AcquireFailure.Closed, effects);
         if (_session is null)
-            effects.Tell(new Closed());
+            effects.Tell(new Closed(IsConfirmed: _dead.IsEmpty));
     }
 
     /// <summary>Handles a message from the group.</summary>
@@ -373,6 +381,6 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         _target = AnyNode;
         _operations.End(effects, by);
         if (_isClosing)
-            effects.Tell(new Closed());
+            effects.Tell(new Closed(IsConfirmed: _dead.IsEmpty));
     }
 }

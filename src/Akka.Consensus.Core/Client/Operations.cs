@@ -49,6 +49,10 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings, B
     /// <summary>The operations whose callers' timeout has expired.</summary>
     public List<ClientOperation> TimedOut(TimeSpan now) => [.. _active.Values.Where(o => o.IsTimedOut(now))];
 
+    /// <summary>Whether each operation holds its lock or waits in its queue, without a time limit or a request in flight.</summary>
+    public bool AreQuiet => Requests.Count == 0 && Refused.IsEmpty
+        && _active.Values.All(o => o is { State: OperationState.Waiting, Deadline: null });
+
     /// <summary>The locks that have reached their maximum hold time.</summary>
     public List<ClientOperation> PastMaxHold(TimeSpan now) => [.. _active.Values.Where(o => o.IsPastMaxHold(now))];
 

@@ -133,7 +133,8 @@ internal sealed record Lost(long Operation, LossReason Reason) : IOutcome
 }
 
 /// <summary>The client is closed and has no session.</summary>
-internal sealed record Closed : IOutcome;
+/// <param name="IsConfirmed">False if the group may still keep a session that has expired by the client's clock.</param>
+internal sealed record Closed(bool IsConfirmed) : IOutcome;
 
 /// <summary>A query was answered.</summary>
 internal sealed record Answered(long Query, IQueryAnswer Answer) : IOutcome;

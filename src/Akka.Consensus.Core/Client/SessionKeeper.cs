@@ -40,6 +40,9 @@ internal class SessionKeeper
     /// <summary>From this moment no new work should start under the session's locks.</summary>
     public TimeSpan SuspendedFrom => HeardAt + _settings.SessionTimeToLive / 2;
 
+    /// <summary>When the next keep-alive or the deadline is due; null while a keep-alive is unacknowledged.</summary>
+    public TimeSpan? QuietUntil => _unacknowledged.Count > 0 ? null : _nextAt < Deadline ? _nextAt : Deadline;
+
     /// <summary>The next keep-alive; null if none is due.</summary>
     public KeepAlive? Next(TimeSpan now, ClientId client, Func<IReadOnlyList<long>> waiting)
     {

@@ -203,7 +203,37 @@ public sealed partial class LockClientSpec
         Receive(Answer(1, new Granted(new FencingToken(30))));
         Receive(new SessionEnded(Session));
 
-        Assert.Equal([new NotAcquired(1, AcquireFailure.SessionLost) { Unresolved = new RequestId(Session, 1) }, new Closed()], Told());
+        Assert.Equal([new NotAcquired(1, AcquireFailure.SessionLost) { Unresolved = new RequestId(Session, 1) }, new Closed(true)], Told());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public void A_close_should_be_unconfirmed_if_the_session_only_expires_at_the_client(int secondsBefore)
+    {
+        Hold(1, sequence: 1, token: 30);
+        Pass(secondsBefore);
+
+        _client.Close(_now, _effects);
+        Pass(10);
+
+        Assert.Equal([new Closed(IsConfirmed: false)], Told().OfType<Closed>());
+    }
+
+    [Fact]
+    public void A_holder_should_need_ticks_only_from_its_next_keep_alive_or_request()
+    {
+        Hold(1, sequence: 1, token: 30);
+        Assert.Equal(Settings.KeepAliveInterval, _client.QuietFor(_now));
+
+        Pass(Settings.KeepAliveInterval.TotalSeconds);
+        Assert.Equal(TimeSpan.Zero, _client.QuietFor(_now));
+
+        Receive(new KeepAliveAnswer(Session, 1));
+        Assert.Equal(Settings.KeepAliveInterval, _client.QuietFor(_now));
+
+        Acquire(2);
+        Assert.Equal(TimeSpan.Zero, _client.QuietFor(_now));
     }
 
     [Fact]

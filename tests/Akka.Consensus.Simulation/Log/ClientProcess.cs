@@ -3,6 +3,7 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Simulation.Kit;
 
@@ -285,7 +286,9 @@ internal sealed class ClientProcess : Process, IRecipient
     public override void TakeTurn()
     {
         WasPastDeadline = IsPastDeadline;
+        var (isQuiet, earlier) = (_core.QuietFor(Now) > TimeSpan.Zero, _effects.Items.Count);
         _core.Tick(Now, _effects);
+        Invariant.Require(!isQuiet || _effects.Items.Count == earlier, "A tick that the client's actor would skip has no effect.");
         Execute();
         Cluster.Watch.Ticked(this);
     }

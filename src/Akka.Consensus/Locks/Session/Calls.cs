@@ -92,7 +92,7 @@ internal sealed record CloseOtherCall(SessionId Session, ClientSecret Secret, Ta
 }
 
 /// <summary>Closes the session.</summary>
-internal sealed record CloseCall(TaskCompletionSource Result) : Call(Number: 0)
+internal sealed record CloseCall(TaskCompletionSource<bool> Result) : Call(Number: 0)
 {
     public override void Fail(Exception failure) => Result.TrySetException(failure);
 }

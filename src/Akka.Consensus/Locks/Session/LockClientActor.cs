@@ -17,6 +17,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHo
     private readonly TimeSpan _tickInterval;
     private readonly LockClientShell _shell;
     private bool _isRestarting;
+    private bool _isSleeping;
 
     public LockClientActor(ShellFactory create, IClientTransport transport, TimeSpan tickInterval)
     {
@@ -70,10 +71,19 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHo
                 break;
         }
 
-        // An idle client needs no timer, and most nodes have an idle client.
+        ScheduleTick(quietFor: message is Tick ? _shell.QuietFor : TimeSpan.Zero);
+    }
+
+    /// <summary>An idle client needs no timer. One that only holds locks, like each cluster member, sleeps between keep-alives.</summary>
+    private void ScheduleTick(TimeSpan quietFor)
+    {
+        var wasSleeping = _isSleeping;
+        _isSleeping = quietFor > _tickInterval;
         if (_shell.IsIdle)
             Timers.Cancel(Tick.Instance);
-        else if (!Timers.IsTimerActive(Tick.Instance))
+        else if (_isSleeping)
+            Timers.StartSingleTimer(Tick.Instance, Tick.Instance, quietFor);
+        else if (wasSleeping || !Timers.IsTimerActive(Tick.Instance))
             Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _tickInterval);
     }
 

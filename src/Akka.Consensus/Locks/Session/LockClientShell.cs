@@ -18,7 +18,7 @@ namespace Akka.Consensus.Locks.Session;
 internal sealed class LockClientShell : IClientShell
 {
     private readonly CommandBatching _batching;
-    private readonly List<TaskCompletionSource> _closing = [];
+    private readonly List<TaskCompletionSource<bool>> _closing = [];
     private readonly Effects _effects = new();
     private readonly ILockClientHost _host;
     private readonly ILoggingAdapter _log;
@@ -51,6 +51,9 @@ internal sealed class LockClientShell : IClientShell
 
     /// <inheritdoc/>
     public bool IsIdle => _core.IsIdle;
+
+    /// <inheritdoc cref="LockClient.QuietFor"/>
+    public TimeSpan QuietFor => _core.QuietFor(_settings.Runtime.Now);
 
     /// <summary>
     /// Handles a <see cref="Call"/>, a <see cref="Packet"/> of a voter, a <see cref="VoterDisconnected"/>, a <see cref="Tick"/>, or what it
@@ -91,7 +94,7 @@ internal sealed class LockClientShell : IClientShell
         ForgetLease(isLost: false);
         _refusals.Update(TimeSpan.Zero);
         var end = isRestarting ? AcquireFailure.SessionLost : AcquireFailure.Closed;
-        _closing.ForEach(c => c.TrySetResult());
+        _closing.ForEach(c => c.TrySetResult(false));
         foreach (var call in _calls.FinishAll())
         {
             switch (call)
@@ -332,8 +335,8 @@ internal sealed class LockClientShell : IClientShell
             case Unanswered unanswered:
                 _calls.Finish<QuestionCall>(unanswered.Query)?.Result.TrySetResult(null);
                 break;
-            case Closed:
-                _closing.ForEach(c => c.TrySetResult());
+            case Closed closed:
+                _closing.ForEach(c => c.TrySetResult(closed.IsConfirmed));
                 _closing.Clear();
                 break;
         }

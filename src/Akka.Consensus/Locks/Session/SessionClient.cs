@@ -180,12 +180,14 @@ internal sealed class SessionClient
     }
 
     /// <summary>Closes the client's session and waits for the cluster's confirmation, up to the limit.</summary>
-    public async Task CloseAsync(TimeSpan limit)
+    /// <returns>Whether the group has confirmed the end of each session of this client.</returns>
+    public async Task<bool> CloseAsync(TimeSpan limit)
     {
-        var closed = new TaskCompletionSource(Runtime.Completion);
+        var closed = new TaskCompletionSource<bool>(Runtime.Completion);
         _post(new CloseCall(closed));
-        await _end.WaitUnlessTerminatedAsync(closed.Task).WaitAsync(limit, Runtime.Time)
+        await _end.WaitUnlessTerminatedAsync((Task)closed.Task).WaitAsync(limit, Runtime.Time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return closed.Task is { IsCompletedSuccessfully: true, Result: true };
     }
 
     // A method of its own, so that an acquire that is not measured allocates no closure.

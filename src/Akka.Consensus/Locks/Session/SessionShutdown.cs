@@ -18,22 +18,36 @@ internal sealed class SessionShutdown
 
     public Func<bool> MayLackQuorum { get; set; } = () => false;
 
-    /// <summary>Adds work that must end before the session's locks are freed. If it is late, the session is left to expire.</summary>
+    /// <summary>Adds work that must end before the session's locks are freed. If it is late, the session stays open.</summary>
     public void KeepOpenUntil(Func<Task> whenStopped) => _users.Enqueue(whenStopped);
 
     /// <summary>Adds the task to CoordinatedShutdown. Once the locks are given up, it reports whether the group has confirmed it.</summary>
     public void Register(ActorSystem system, SessionClient client, TimeSpan limit, Action<bool> closed) =>
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
-            var users = Task.WhenAll(_users.Select(whenStopped => whenStopped()));
+            var users = WhenUsersStopped();
             await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!users.IsCompleted)
+            {
+                system.RegisterOnTermination(() => GiveUpIfUnused(client, closed));
                 return Done.Instance;
-            var hadSession = client.Current.Lease is not null;
-            await client.CloseAsync(MayLackQuorum() && limit > WithoutOtherVoters ? WithoutOtherVoters : limit).ConfigureAwait(false);
-            var open = client.Current.Lease;
-            open?.Abandon();
-            closed(hadSession && open is null);
+            }
+
+            var isConfirmed = await client.CloseAsync(MayLackQuorum() && limit > WithoutOtherVoters ? WithoutOtherVoters : limit)
+                .ConfigureAwait(false);
+            client.Current.Lease?.Abandon();
+            closed(isConfirmed);
             return Done.Instance;
         });
+
+    private Task WhenUsersStopped() => Task.WhenAll(_users.Select(whenStopped => whenStopped()));
+
+    /// <summary>A singleton that has found no successor runs until its ActorSystem terminates. The group cannot be reached then.</summary>
+    private void GiveUpIfUnused(SessionClient client, Action<bool> closed)
+    {
+        if (!WhenUsersStopped().IsCompleted)
+            return;
+        client.Current.Lease?.Abandon();
+        closed(false);
+    }
 }
