@@ -36,6 +36,12 @@ internal class DeadLinks(TimeSpan wait)
     // The latest reading at which no plan was complete.
     private TimeSpan? _blockedAt;
 
+    // Since when the same links have been dead, each inside this cluster and reported by both ends; null if that does not hold.
+    private TimeSpan? _mutualSince;
+
+    /// <summary>Replaces the wait if it is shorter, and both ends report each link. See <see cref="ObserveMutual"/>.</summary>
+    public TimeSpan StableAfter { get; init; } = TimeSpan.MaxValue;
+
     /// <summary>The links that have been dead for long enough to down one end.</summary>
     public IReadOnlyList<Link> Due { get; private set; } = [];
 
@@ -43,7 +49,7 @@ internal class DeadLinks(TimeSpan wait)
     public (string Id, string Peer)? Choice { get; private set; }
 
     /// <summary>Forgets how long the links have been dead.</summary>
-    public void Reset() => (_deadSince, _outsideSince, Due, Choice) = ([], [], [], null);
+    public void Reset() => (_deadSince, _outsideSince, _mutualSince, Due, Choice) = ([], [], null, [], null);
 
     /// <param name="now">The time on the member's monotonic clock.</param>
     /// <param name="registry">A new reading.</param>
@@ -51,16 +57,18 @@ internal class DeadLinks(TimeSpan wait)
     /// <param name="followsRule">Whether a member was ever seen to hold its lock. No other is chosen: it may have no leases.</param>
     public void Observe(TimeSpan now, Registry registry, IReadOnlyList<ClusterMember> cluster, Predicate<string> followsRule)
     {
+        var (members, previous) = (cluster.Select(member => member.Id).ToHashSet(), _deadSince.Keys.ToHashSet());
         FindAlive(now, registry, cluster);
         FindLinks(now, registry);
-        Due = [.. _deadSince.Keys.Where(link => IsDue(now, registry, link))];
+        ObserveMutual(now, registry, members, previous);
+        var areAllDue = _mutualSince is { } mutualSince && now - mutualSince >= StableAfter;
+        Due = [.. _deadSince.Keys.Where(link => areAllDue || IsDue(now, registry, link))];
         Choice = null;
 
         // Planning begins before a link is due, because the link may recover at just that moment.
-        if (Due.Count == 0 && _deadSince.Values.All(since => now - since < wait / 2))
+        if (Due.Count == 0 && _mutualSince is null && _deadSince.Values.All(since => now - since < wait / 2))
             return;
 
-        var members = cluster.Select(member => member.Id).ToHashSet();
         var keepingQuorum = Plan(now, registry, MayChoose, outweighsQuorum: _ => false);
         var plan = keepingQuorum.Count > 0 ? keepingQuorum : Plan(now, registry, MayChoose, SeparatesClusters);
         if (plan.Count == 0)
@@ -77,7 +85,7 @@ internal class DeadLinks(TimeSpan wait)
         bool IsOrphan(string id) => !members.Contains(id) && !registry.HasReported(id);
 
         bool SeparatesClusters(Link link) => members.Contains(link.One) != members.Contains(link.Other)
-            && (IsOrphan(link.One) || IsOrphan(link.Other) || registry.Reports.Count(r => Link.Between(r.From, r.To) == link) == 2);
+            && (IsOrphan(link.One) || IsOrphan(link.Other) || IsMutual(registry, link));
 
         // A quarantine never ends, and two clusters never merge. Waiting is useless there, so the better end goes if the other is needed.
         bool MayChoose(string id, Link link)
@@ -111,6 +119,9 @@ internal class DeadLinks(TimeSpan wait)
             return registry.HasReported(peer);
         return _deadSince.Keys.Count(l => l.Has(id)) >= _deadSince.Keys.Count(l => l.Has(peer));
     }
+
+    protected virtual bool IsMutual(Registry registry, Link link) =>
+        registry.Reports.Contains((link.One, link.Other)) && registry.Reports.Contains((link.Other, link.One));
 
     protected virtual bool Helps(int linksLeft) => linksLeft == 0;
 
@@ -158,6 +169,21 @@ internal class DeadLinks(TimeSpan wait)
         _deadSince = dead.ToDictionary(link => link, link => _deadSince.GetValueOrDefault(link, now));
 
         bool HasLiveEnds(Link link) => _alive.ContainsKey(link.One) && _alive.ContainsKey(link.Other);
+    }
+
+    /// <summary>
+    /// The full wait lets the session of a crashed end expire. An end that reports its link has outlived it, and reaches the quorum, so
+    /// there is nothing to wait for. That must hold for all links: if an end crashes after its report, the others report it, and it
+    /// reports none of them. As with Akka's resolver, any change of the links restarts the time.
+    /// </summary>
+    private void ObserveMutual(TimeSpan now, Registry registry, HashSet<string> members, HashSet<Link> previous)
+    {
+        var areAllMutual = _deadSince.Count > 0
+            && _deadSince.Keys.All(link => members.Contains(link.One) && members.Contains(link.Other) && IsMutual(registry, link));
+        if (!areAllMutual || StableAfter >= wait)
+            _mutualSince = null;
+        else if (_mutualSince is null || !previous.SetEquals(_deadSince.Keys))
+            _mutualSince = now;
     }
 
     /// <returns>The members to down, each with the links for which it was chosen. Empty if they would not repair the cluster.</returns>

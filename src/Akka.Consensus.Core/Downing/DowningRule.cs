@@ -40,7 +40,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     private long _grantsInRegistry;
 
     public DowningRule(ClusterMember self, DowningSettings settings)
-        : this(self, settings, new DeadLinks(settings.LinkWait))
+        : this(self, settings, new DeadLinks(settings.LinkWait) { StableAfter = settings.StableAfter })
     {
     }
 

@@ -28,7 +28,8 @@ internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan Stab
 
     /// <summary>
     /// How long a link must be dead before one end is downed. It may only be busy, so this is no shorter than with Akka's resolver. One
-    /// end may have crashed, so its session must have time to expire, also across a change of leader.
+    /// end may have crashed, so its session must have time to expire, also across a change of leader. If both ends report the
+    /// link, <see cref="StableAfter"/> is enough.
     /// </summary>
     public TimeSpan LinkWait => StableAfter > 2 * SessionTimeToLive ? StableAfter : 2 * SessionTimeToLive;
 

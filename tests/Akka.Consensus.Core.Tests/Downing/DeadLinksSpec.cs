@@ -12,8 +12,9 @@ public sealed class DeadLinksSpec
     private static readonly ClusterMember[] Healthy = [new("app@a:1#2", Node: null), new("app@b:1#3", Node: null)];
     private static readonly HeldLock[] ByVoter = [.. Healthy.Select(member => Report(Voter, member))];
     private static readonly HeldLock[] ByHealthy = [.. Healthy.Select(member => Report(member, Voter))];
+    private static readonly HeldLock[] OneLink = [ByVoter[0], ByHealthy[0]];
 
-    private readonly DeadLinks _links = new(wait: TimeSpan.FromSeconds(20));
+    private DeadLinks _links = new(wait: TimeSpan.FromSeconds(20));
     private int _second;
 
     [Theory]
@@ -51,6 +52,51 @@ public sealed class DeadLinksSpec
 
         Assert.Contains(Assert.Single(ChosenDuring(seconds: 1, ByVoter)), Healthy.Select(member => member.Id));
     }
+
+    [Fact]
+    public void A_link_should_be_due_after_stable_after_from_the_report_of_its_second_end()
+    {
+        ShortenStableAfter();
+        Assert.Empty(ChosenDuring(seconds: 8, [ByVoter[0]]));
+
+        Assert.Empty(ChosenDuring(seconds: 5, OneLink));
+
+        Assert.Equal([Healthy[0].Id], ChosenDuring(seconds: 1, OneLink));
+    }
+
+    [Fact]
+    public void An_end_that_crashes_after_its_report_should_get_the_full_wait()
+    {
+        ShortenStableAfter();
+        Assert.Empty(ChosenDuring(seconds: 3, OneLink));
+
+        Assert.Empty(ChosenDuring(seconds: 17, [.. OneLink, Report(Healthy[1], Healthy[0])]));
+    }
+
+    [Fact]
+    public void A_further_link_should_restart_stable_after()
+    {
+        ShortenStableAfter();
+        HeldLock[] two = [.. OneLink, Report(Healthy[0], Healthy[1]), Report(Healthy[1], Healthy[0])];
+        Assert.Empty(ChosenDuring(seconds: 4, OneLink));
+
+        Assert.Empty(ChosenDuring(seconds: 5, two));
+
+        Assert.Equal([Healthy[0].Id], ChosenDuring(seconds: 1, two));
+    }
+
+    [Fact]
+    public void A_plan_that_becomes_possible_should_wait_despite_a_short_stable_after()
+    {
+        ShortenStableAfter();
+        Assert.Empty(ChosenDuring(seconds: 3, [.. ByVoter, .. ByHealthy]));
+
+        Assert.Empty(ChosenDuring(seconds: 9, OneLink));
+
+        Assert.Equal([Healthy[0].Id], ChosenDuring(seconds: 1, OneLink));
+    }
+
+    private void ShortenStableAfter() => _links = new(wait: TimeSpan.FromSeconds(20)) { StableAfter = TimeSpan.FromSeconds(5) };
 
     private static HeldLock Report(ClusterMember from, ClusterMember to) => Held(ClusterLocks.Link(from.Id, to.Id), to.Id);
 

@@ -28,6 +28,11 @@ internal sealed class AkkaCluster
 
     public Evidence Witnessed { get; init; }
 
+    /// <summary>Whether <c>stable-after</c> is shorter than a session.</summary>
+    public bool IsTuned { get; init; }
+
+    public long StableAfter => IsTuned ? TimeToLive / 3 : 2 * TimeToLive;
+
     public World World => Log.World;
 
     public IReadOnlyList<Host> Hosts { get; }
@@ -53,7 +58,7 @@ internal sealed class AkkaCluster
     {
         host.Node?.Start();
         var self = new ClusterMember($"{host.Address}#{_members.Count + 1}", host.Node?.Id);
-        var settings = new DowningSettings(Log.Plan.Client.SessionTimeToLive, StableAfter: 2 * Log.Plan.Client.SessionTimeToLive);
+        var settings = new DowningSettings(Log.Plan.Client.SessionTimeToLive, TimeSpan.FromMicroseconds(StableAfter));
         _members[self.Id] = host.Member = new SimulatedMember(this, host, self.Id, _newRule(self, settings));
         Route();
     }

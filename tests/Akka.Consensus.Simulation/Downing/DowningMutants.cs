@@ -99,3 +99,12 @@ internal sealed class IgnoresQuarantines(TimeSpan wait) : DeadLinks(wait)
 {
     protected override bool IsQuarantined(Registry registry, string id) => false;
 }
+
+/// <summary>Shortens the wait for a member that is only paused, and so reports nothing.</summary>
+internal sealed class TrustsOneEnd(TimeSpan wait) : DeadLinks(wait)
+{
+    public static DowningRule In(ClusterMember self, DowningSettings times) =>
+        new(self, times, new TrustsOneEnd(times.LinkWait) { StableAfter = times.StableAfter });
+
+    protected override bool IsMutual(Registry registry, Core.Downing.Link link) => true;
+}

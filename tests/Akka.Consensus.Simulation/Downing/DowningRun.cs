@@ -24,7 +24,7 @@ internal sealed class DowningRun
     private readonly World _world;
     private readonly Prng _random;
 
-    public DowningRun(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> newRule, Evidence witnessed)
+    public DowningRun(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> newRule, Evidence witnessed, bool isTuned)
     {
         _random = new Prng(request.Seed, RandomStream.Plan);
         var faults = request.Changes.Apply(new FaultPlan
@@ -48,6 +48,7 @@ internal sealed class DowningRun
             newRule)
         {
             Witnessed = witnessed,
+            IsTuned = isTuned,
         };
     }
 
@@ -108,7 +109,7 @@ internal sealed class DowningRun
     {
         var ends = Some(Hosts, 2);
         Cut(ends[0], ends[1], isOneWay: true);
-        _world.Pass(_random.Between(TimeToLive, 9 * TimeToLive / 5));
+        _world.Pass(_random.Between(_cluster.StableAfter / 2, 9 * _cluster.StableAfter / 10));
     }
 
     private void Quarantine()
@@ -199,10 +200,13 @@ internal sealed class DowningRun
         _world.Pass(_random.Between(0, TimeToLive / 2));
     }
 
-    /// <summary>Long enough to be unreachable, but not to lose the session.</summary>
+    /// <summary>Long enough to be unreachable, also beyond a short <c>stable-after</c>, but not to lose the session.</summary>
     private void Hiccup()
     {
-        _random.Pick<Action<Host>>([Pause, Isolate])(_random.Pick(Hosts));
+        var host = _random.Pick(Hosts);
+        _random.Pick<Action<Host>>([Pause, Isolate])(host);
+        if (_cluster.IsTuned && host.Node is null)
+            _world.Pass(_cluster.StableAfter);
         _world.Pass(_random.Between(TimeToLive / 4, 2 * TimeToLive / 5));
     }
 

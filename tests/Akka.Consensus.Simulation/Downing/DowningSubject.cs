@@ -43,6 +43,7 @@ internal sealed class DowningSubject : Subject
         New("downs the end that has quarantined", wait => new IgnoresQuarantines(wait), DowningChecker.Innocent),
         New("is less patient than Akka", wait => new DeadLinks(wait / 2), DowningChecker.Innocent),
         new("a witness reports a paused process", request => Run(request, Evidence.Pause), Seeds: 500, DowningChecker.Innocent),
+        new("trusts the report of one end", request => Run(request, TrustsOneEnd.In, isTuned: true), Seeds: 500, DowningChecker.Innocent),
     ];
 
     /// <inheritdoc/>
@@ -54,9 +55,9 @@ internal sealed class DowningSubject : Subject
     private static Mutant New(string name, Func<TimeSpan, DeadLinks> links, string oracle) =>
         New(name, (self, times) => new DowningRule(self, times, links(times.LinkWait)), oracle);
 
-    private static RunResult Run(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> rule) =>
-        new DowningRun(request, rule, Evidence.None).Run(request.Seed);
+    private static RunResult Run(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> rule, bool isTuned = false) =>
+        new DowningRun(request, rule, Evidence.None, isTuned).Run(request.Seed);
 
     private static RunResult Run(RunRequest request, Evidence witnessed) =>
-        new DowningRun(request, (self, times) => new DowningRule(self, times), witnessed).Run(request.Seed);
+        new DowningRun(request, (self, times) => new DowningRule(self, times), witnessed, request.Seed % 3 == 0).Run(request.Seed);
 }
