@@ -15,7 +15,7 @@ public static class ConsensusClusteringExtensions
     private static readonly (string Key, int Akkas, int Ours)[] Milliseconds =
     [
         // Each of these intervals adds to every failover.
-        ("akka.cluster.gossip-interval", 1000, 500),
+        ("akka.cluster.gossip-interval", 1000, 250),
         ("akka.cluster.leader-actions-interval", 1000, 250),
         ("akka.cluster.unreachable-nodes-reaper-interval", 1000, 250),
         ("akka.cluster.singleton-proxy.singleton-identification-interval", 1000, 250),
