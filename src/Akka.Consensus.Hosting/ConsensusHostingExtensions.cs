@@ -61,6 +61,7 @@ public static class ConsensusHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
+        _ = Task.Run(Serialization.ConsensusSerializer.CompileCodec);
         builder.AddHocon(options.ToHocon().ToConfig(), HoconAddMode.Prepend);
         builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
         builder.AddHocon(HostStopsAkka, HoconAddMode.Append);

@@ -241,5 +241,5 @@ public sealed class Consensus : IExtension
 public sealed class ConsensusProvider : ExtensionIdProvider<Consensus>
 {
     /// <inheritdoc/>
-    public override Consensus CreateExtension(ExtendedActorSystem system) => new(system);
+    public override Consensus CreateExtension(ExtendedActorSystem system) => ConsensusStart.Run(system);
 }

@@ -138,8 +138,10 @@ internal sealed class Group : UntypedActor
     {
         var consensus = _consensus;
         var router = _router;
+
+        // The Backlog bounds the stash. Without a capacity, Akka would merge the whole configuration for each role to find one.
         var child = Props.Create(() => new RoleActor(role, begin, consensus, router)).WithDeploy(Deploy.Local)
-            .WithDispatcher(DispatcherOf(role));
+            .WithDispatcher(DispatcherOf(role)).WithStashCapacity(int.MaxValue);
 
         // With a full disk a role does not fail at its start, but when it has to vote. So it counts as recovered only after running for
         // longer than the maximum back-off.

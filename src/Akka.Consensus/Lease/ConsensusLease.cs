@@ -24,6 +24,7 @@ public sealed class ConsensusLease : Coordination.Lease
     public const string LockNamePrefix = LeaseName.Prefix;
 
     private const string TimeoutKey = "akka.coordination.lease.consensus.heartbeat-timeout";
+    private const string TimeToLiveKey = "akka.consensus.client.session-ttl";
 
     private readonly ExtendedActorSystem _system;
     private readonly bool _isCreatedByAkka;
@@ -99,8 +100,9 @@ public sealed class ConsensusLease : Coordination.Lease
     /// <summary>Whether the lease is certainly held, by the client's own deadline. Sends no request.</summary>
     public override bool CheckLease() => Token is not null;
 
+    // WithFallback would copy the whole configuration, for each shard.
     private static TimeSpan TimeToLiveIn(ActorSystem system) =>
-        system.Settings.Config.WithFallback(Consensus.DefaultConfig()).GetDuration("akka.consensus.client.session-ttl");
+        (system.Settings.Config.HasPath(TimeToLiveKey) ? system.Settings.Config : Consensus.DefaultConfig()).GetDuration(TimeToLiveKey);
 
     /// <summary>Raises the default <c>heartbeat-timeout</c> to a longer <c>session-ttl</c>; in development, any.</summary>
     private static LeaseSettings FollowSession(LeaseSettings settings, ActorSystem system)

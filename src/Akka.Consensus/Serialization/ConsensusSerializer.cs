@@ -94,15 +94,22 @@ public sealed class ConsensusSerializer : SerializerWithStringManifest
             $"The manifest '{manifest}' is unknown. It was written by a newer version of Akka.Consensus."),
     };
 
+    /// <summary>Writes and reads a packet. This needs no ActorSystem, so another thread can do it while Akka starts.</summary>
+    internal static Packet CompileCodec()
+    {
+        var node = RoleAddress.Proposer(new NodeId("warm-up"));
+        var packet = new Packet(node, new Core.Election.Heartbeat()).For(node);
+        _ = MessageCodec.ReadPacket(MessageCodec.Write(packet));
+        return packet;
+    }
+
     /// <summary>
     /// The first packet compiles the codec, which takes seconds under a CPU limit. On a connection, it would delay Akka's messages, and a
     /// first seed node would form a second cluster. Akka creates its serializers before it starts remoting.
     /// </summary>
     private void WarmUp()
     {
-        var node = RoleAddress.Proposer(new NodeId("warm-up"));
-        var packet = new Packet(node, new Core.Election.Heartbeat()).For(node);
-        _ = MessageCodec.ReadPacket(MessageCodec.Write(packet));
+        var packet = CompileCodec();
         if (_key?.Open(_key.Seal(MessageCodec.WriteWithReceiver(packet))) is { } opened)
             _ = MessageCodec.ReadWithReceiver(opened);
     }

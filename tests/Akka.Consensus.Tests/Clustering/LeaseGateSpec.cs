@@ -87,6 +87,21 @@ public sealed class LeaseGateSpec : IAsyncLifetime
         Assert.False(gate.IsOpen);
     }
 
+    [Fact]
+    public async Task A_lease_should_wait_through_locks_that_are_not_held_until_one_is()
+    {
+        var (gate, released) = (LeaseGate.Of(System), await Locks.Get("former").AcquireAsync(Patience));
+        await released.ReleaseAsync();
+        var waiting = gate.WaitForMemberLockAsync(CancellationToken.None);
+
+        gate.DependOn(released);
+        await using var held = await Locks.Get("member").AcquireAsync(Patience);
+        Assert.False(waiting.IsCompleted);
+
+        gate.DependOn(held);
+        await waiting.WaitAsync(Patience);
+    }
+
     // The rule reads the log once in the time to live that it is given. The real session lasts an hour.
     private IActorRef StartDowning() => System.ActorOf(Props.Create<DowningActor>(Cluster.Cluster.Get(System), Locks.Client,
         new DowningSettings(TimeSpan.FromMilliseconds(200), Patience), new StepRecorder(System, _steps),

@@ -44,6 +44,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, SessionClient client
         if (_settings.WitnessDirectory.Length > 0)
             Context.System.EventStream.Subscribe(Self, typeof(Remote.DisassociatedEvent));
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TickInterval);
+        JoinCheck.Of(Context.System).Passed.PipeTo(Self, success: () => Tick.Instance);
     }
 
     protected override void PreRestart(Exception reason, object message)

@@ -84,8 +84,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     private async Task JoinAsync()
     {
         // The cluster starts before the ActorSystem is complete, and the application may prepare something before consensus starts.
-        for (var waited = TimeSpan.Zero; waited < LongStart && !system.HasExtension<Consensus>(); waited += Pause)
-            await Task.Delay(Pause).ConfigureAwait(false);
+        await ConsensusStart.Of(system).Ended.WaitAsync(LongStart).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var (consensus, joiner, log) = (Consensus.Get(system), new ClusterJoiner(system, askedByAkka: []), system.ConsensusLog());
         var settings = consensus.Settings;
         _ = Locks.Witness.SessionRecorder.Of(system);

@@ -98,7 +98,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         // The seed nodes may have been replaced since this node was configured.
         _joiner.Join(members.Count > 0
             ? members.Where(m => m is { Reachable: true, Address: not null } && m.Id != id).Select(m => Address.Parse(m.Address)).Distinct()
-            : await FindRegisteredAsync(status).ConfigureAwait(false));
+            : await FindRegisteredAsync(answers).ConfigureAwait(false));
         if (!MayForm(status, _outside, _sure.Elapsed))
             return false;
         if (_hasLock)
@@ -122,13 +122,14 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
             || (status.Leader == id && _mayFormFor.Elapsed > Silence / 2);
     }
 
-    /// <summary>
-    /// The lock of a voter that reports no cluster is its former process's, unless a founder has to wait to be up. The voters are asked
-    /// again under the formation lock, because one of them may have formed a cluster just before.
-    /// </summary>
-    private async Task<Predicate<Registration>> FindMayRunAsync(CancellationToken stop)
+    /// <summary>The voters are asked again under the formation lock, because one may have formed a cluster just before.</summary>
+    private async Task<Predicate<Registration>> FindMayRunAsync(CancellationToken stop) =>
+        MayRun(await AskVotersAsync(stop).ConfigureAwait(false));
+
+    /// <summary>The lock of a voter that reports no cluster is its former process's, unless a founder has to wait to be up.</summary>
+    private Predicate<Registration> MayRun(List<GroupStatus> answers)
     {
-        var outside = (await AskVotersAsync(stop).ConfigureAwait(false)).FindAll(answer => !answer.Members.Any(m => m.IsMember));
+        var outside = answers.FindAll(answer => !answer.Members.Any(m => m.IsMember));
         var waitsToBeUp = _cluster.Settings.MinNrOfMembers > 1 || !_cluster.Settings.MinNrOfMembersOfRole.IsEmpty;
         return member => waitsToBeUp || !outside.Exists(answer => answer.AnsweredBy == member.Node?.Value);
     }
@@ -136,8 +137,12 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
     /// <summary>
     /// The members of a cluster in which no voter is up. They have outlived all voters, or the founder waits for <c>min-nr-of-members</c>.
     /// </summary>
-    private async Task<IEnumerable<Address>> FindRegisteredAsync(GroupStatus status) =>
-        status.Leader is not null && _hasLock
-            ? await _joiner.FindRegisteredAsync().ConfigureAwait(false) ?? []
-            : [];
+    /// <remarks>A request to the future founder would be refused, and is repeated only after a pause.</remarks>
+    private async Task<IEnumerable<Address>> FindRegisteredAsync(List<GroupStatus> answers)
+    {
+        if (answers[0].Leader is null || !_hasLock)
+            return [];
+        var mayRun = MayRun(answers);
+        return await _joiner.FindRegisteredAsync((member, _) => mayRun(member)).ConfigureAwait(false) ?? [];
+    }
 }

@@ -72,7 +72,8 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
         {
             Func<Affiliation> describe = Describe;
             system.SystemActorOf(Props.Create(() => new AffiliationActor(describe)), AffiliationActor.Name);
-            if (!await WaitUntilAsync(system.HasExtension<Consensus>).ConfigureAwait(false))
+            await ConsensusStart.Of(system).Ended.ConfigureAwait(false);
+            if (OwnCluster.IsTerminated)
                 return;
             Consensus.Get(system).Peers.Identity.IsClusterUnconfirmed = true;
             if (await WaitUntilAsync(() => HasJoined).ConfigureAwait(false))
@@ -133,7 +134,8 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
                     break;
             }
 
-            await Task.Delay(RetryInterval).ConfigureAwait(false);
+            // At a cold start, the oldest member is about to decide.
+            await Task.Delay(waiting.Elapsed < 2 * RetryInterval ? Pause : RetryInterval).ConfigureAwait(false);
         }
     }
 

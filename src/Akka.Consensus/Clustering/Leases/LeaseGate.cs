@@ -9,10 +9,9 @@ namespace Akka.Consensus.Clustering.Leases;
 /// </summary>
 internal sealed class LeaseGate : IExtension
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
-
     private volatile bool _isRequired;
     private volatile LockHandle? _memberLock;
+    private TaskCompletionSource _changed = NewSignal();
 
     /// <summary>Whether a lease may be taken now.</summary>
     public bool IsOpen => !_isRequired || HoldsMemberLock;
@@ -22,11 +21,21 @@ internal sealed class LeaseGate : IExtension
     public static LeaseGate Of(ActorSystem system) => SystemExtension<LeaseGate>.Of(system, _ => new());
 
     /// <summary>From now on, leases are taken only while this lock is held; none while it is null.</summary>
-    public void DependOn(LockHandle? memberLock) => (_memberLock, _isRequired) = (memberLock, true);
+    public void DependOn(LockHandle? memberLock)
+    {
+        var previous = Interlocked.Exchange(ref _memberLock, memberLock);
+        _isRequired = true;
+        if (previous != memberLock)
+            Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
+    }
 
+    /// <summary>A lost lock is never held again, so only another lock can end the wait.</summary>
     public async Task WaitForMemberLockAsync(CancellationToken timeout)
     {
-        while (!HoldsMemberLock)
-            await Task.Delay(Pause, timeout).ConfigureAwait(false);
+        // The signal is read before the lock, so that no change falls between the two.
+        for (var changed = Volatile.Read(ref _changed); !HoldsMemberLock; changed = Volatile.Read(ref _changed))
+            await changed.Task.WaitAsync(timeout).ConfigureAwait(false);
     }
+
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
