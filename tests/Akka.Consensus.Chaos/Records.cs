@@ -49,6 +49,9 @@ internal sealed record Reached(string Actor, double SentAt) : Record;
 internal enum Milestone
 {
     SystemStarted,
+    JournalRead,
+    VotersKnown,
+    QuorumFound,
     Up,
     Downed,
     Removed,

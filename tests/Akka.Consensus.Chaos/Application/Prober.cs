@@ -30,7 +30,10 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
             case Chase when _unanswered.Count > 0:
                 foreach (var actor in _unanswered)
                     route(actor).Tell(new Request(actor, Record.Now));
-                Timers.StartSingleTimer(nameof(Chase), new Chase(), _unanswered.Count > MaxOneTimeRequests ? Interval : Interval / 5);
+
+                // Before the first response, Akka buffers all requests, and repeating them only adds load.
+                var pause = _watched.Count == 0 ? 4 * Interval : _unanswered.Count > MaxOneTimeRequests ? Interval : Interval / 5;
+                Timers.StartSingleTimer(nameof(Chase), new Chase(), pause);
                 break;
             case Tick when !_isQuiet:
                 var probed = new Probed();

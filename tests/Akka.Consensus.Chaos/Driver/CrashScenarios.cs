@@ -62,7 +62,7 @@ internal static class CrashScenarios
         var (deployment, actors) = (run.Deployment, ActorsWith(shards));
         var (victim, name) = (deployment[deployment.Oldest], $"held/{Guid.NewGuid()}");
         var caller = deployment.Processes.First(process => process != victim && process.ExitedAt is null);
-        SetQuiet(deployment, true);
+        deployment.SetQuiet(true);
         await ReachAsync(run, caller, actors);
         if (!run.IsControl)
             await QueueForLockAsync(run, name, victim, caller);
@@ -71,7 +71,8 @@ internal static class CrashScenarios
 
         // A member judges others only after one session-ttl, and the witness has to connect.
         await Faults.Seconds(crash == Crash.LostHost ? 10 : 5);
-        var killedAt = await KillAsync(run, victim, crash);
+        using var timeline = new Timeline(deployment);
+        var killedAt = timeline.Since = await KillAsync(run, victim, crash);
         var responses = await ReachAsync(run, caller, actors);
         var title = crash switch
         {
@@ -79,7 +80,6 @@ internal static class CrashScenarios
             Crash.Restarted => "a crash and a restart",
             _ => "a lost host",
         };
-        var timeline = new Timeline(run, killedAt);
         Add(run, $"{title}, s", $"{responses.Values.Max() - killedAt:0.0}");
         Add(run, $"{title}: singleton, s", $"{responses[ActorNames.Singleton] - killedAt:0.0}");
         if (caller.Recorded<Locked>().FirstOrDefault(locked => locked.Name == name) is { } granted)
@@ -95,7 +95,7 @@ internal static class CrashScenarios
             deployment.Network.Change(LinksOf(deployment, victim), resets: false, isCut: false);
         if (crash != Crash.Restarted)
             deployment.Release(victim.Index);
-        SetQuiet(deployment, false);
+        deployment.SetQuiet(false);
         await run.RecoverAsync(StartLimit);
     }
 
@@ -138,13 +138,13 @@ internal static class CrashScenarios
     private static async Task MeasureStartAsync(Run run, string title)
     {
         var (processes, actors) = (run.Deployment.Members.Select(member => run.Deployment[member]).ToList(), ActorsWith(Shards));
-        var startedAt = processes.Min(process => process.StartedAt);
-        SetQuiet(run.Deployment, true);
+        using var timeline = new Timeline(run.Deployment) { Since = processes.Min(process => process.StartedAt) };
+        run.Deployment.SetQuiet(true);
         var reached = await Task.WhenAll(processes.Select(process => ReachAsync(run, process, actors)));
         var responses = actors.ToDictionary(actor => actor, actor => reached.Max(times => times[actor]));
-        Add(run, $"{title}, s", $"{responses.Values.Max() - startedAt:0.0}");
-        new Timeline(run, startedAt).Print(title, responses);
-        SetQuiet(run.Deployment, false);
+        Add(run, $"{title}, s", $"{responses.Values.Max() - timeline.Since:0.0}");
+        timeline.Print(title, responses);
+        run.Deployment.SetQuiet(false);
     }
 
     /// <returns>When each actor has first responded to a new request.</returns>
@@ -161,9 +161,6 @@ internal static class CrashScenarios
 
     private static IEnumerable<(int, int)> LinksOf(Deployment deployment, MemberProcess host) =>
         deployment.Members.Except([host.Index]).SelectMany(other => new[] { (host.Index, other), (other, host.Index) });
-
-    private static void SetQuiet(Deployment deployment, bool isOn) =>
-        deployment.Members.ToList().ForEach(member => deployment[member].Command($"quiet {isOn}"));
 
     private static void Add(Run run, string figure, string value) =>
         run.Figures[figure] = run.Figures.TryGetValue(figure, out var earlier) ? $"{earlier}, {value}" : value;

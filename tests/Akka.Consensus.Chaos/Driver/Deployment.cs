@@ -111,6 +111,9 @@ internal sealed class Deployment : IAsyncDisposable
         return process;
     }
 
+    /// <inheritdoc cref="Prober.Quiet"/>
+    public void SetQuiet(bool isOn) => Members.ToList().ForEach(member => this[member].Command($"quiet {isOn}"));
+
     public void DeleteDataOf(int member) => Directory.Delete(Path.Combine(_folder, $"node-{member}"), recursive: true);
 
     public async ValueTask DisposeAsync()

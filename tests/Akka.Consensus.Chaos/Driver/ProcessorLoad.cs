@@ -1,18 +1,24 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 
 namespace Akka.Consensus.Chaos.Driver;
 
-/// <summary>Samples how busy the host's cores are. Thread-safe.</summary>
+/// <summary>Samples the processor time of the members. Thread-safe.</summary>
+/// <remarks>The runtime's background compiler does not count: nothing waits for it, and in a young process it fills every pause.</remarks>
 internal sealed class ProcessorLoad : IDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+    private const double TicksPerSecond = 100;
 
-    private readonly ConcurrentQueue<(double At, long Idle, long Total)> _samples = [];
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private readonly List<(double At, long Ticks)> _samples = [];
+    private readonly Dictionary<string, long> _ticks = [];
+    private readonly Dictionary<string, bool> _isCompiler = [];
+    private readonly IEnumerable<MemberProcess> _processes;
     private readonly Timer _timer;
 
-    public ProcessorLoad()
+    public ProcessorLoad(IEnumerable<MemberProcess> processes)
     {
+        _processes = processes;
         Sample();
         _timer = new Timer(_ => Sample(), null, Interval, Interval);
     }
@@ -20,19 +26,49 @@ internal sealed class ProcessorLoad : IDisposable
     /// <summary>The mean number of busy cores between the samples that enclose a past period.</summary>
     public double CoresBetween(double from, double to)
     {
-        Sample();
-        var first = _samples.LastOrDefault(sample => sample.At <= from, _samples.First());
-        var last = _samples.First(sample => sample.At >= to);
-        return Environment.ProcessorCount * (1 - (double)(last.Idle - first.Idle) / Math.Max(1, last.Total - first.Total));
+        lock (_samples)
+        {
+            if (_samples[^1].At <= to)
+                Sample();
+            var (first, last) = (_samples.LastOrDefault(s => s.At <= from, _samples[0]), _samples.First(s => s.At > to));
+            return (last.Ticks - first.Ticks) / TicksPerSecond / (last.At - first.At);
+        }
     }
 
     public void Dispose() => _timer.Dispose();
 
+    private static long TicksOf(string folder)
+    {
+        // These fields after the name are utime and stime.
+        var fields = File.ReadAllText($"{folder}/stat").Split(") ")[^1].Split(' ');
+        return fields[11..13].Sum(field => long.Parse(field, CultureInfo.InvariantCulture));
+    }
+
     private void Sample()
     {
-        // The columns are user, nice, system, idle, iowait, irq, softirq and steal.
-        var ticks = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..9]
-            .Select(number => long.Parse(number, CultureInfo.InvariantCulture)).ToList();
-        _samples.Enqueue((Record.Now, ticks[3] + ticks[4], ticks.Sum()));
+        lock (_samples)
+        {
+            foreach (var process in _processes.Where(process => process.ExitedAt is null))
+                Read($"/proc/{process.Id}");
+            _samples.Add((Record.Now, _ticks.Values.Sum()));
+        }
     }
+
+    private void Read(string process)
+    {
+        try
+        {
+            _ticks[process] = TicksOf(process);
+            foreach (var thread in Directory.EnumerateDirectories($"{process}/task").Where(IsCompiler))
+                _ticks[thread] = -TicksOf(thread);
+        }
+        catch (IOException)
+        {
+            // The process or the thread has exited, and keeps its last time.
+        }
+    }
+
+    private bool IsCompiler(string thread) => _isCompiler.TryGetValue(thread, out var known)
+        ? known
+        : _isCompiler[thread] = File.ReadAllText($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal);
 }

@@ -13,11 +13,13 @@ internal static class QuorumScenarios
         new("pause-two-of-seven", Seven, (run, oldest) => Task.WhenAll(TwoVoters(run, oldest).Select(m => run.Faults.PauseAsync(m, 15)))),
         new("hanging-disks", Three, (run, _) => run.Faults.HangDisksAsync([.. run.Deployment.Members], 22)),
         new("slow-disks", Three, (run, _) => run.Faults.SlowDisksAsync([.. run.Deployment.Members], delay: 2, 30)),
-        new("cpu-limit", Three, (run, _) => run.Faults.StutterAsync([.. run.Deployment.Members], 60, seed: 0)),
+        new("cpu-limit", Three, (run, _) => LimitCpuAsync(run)),
         new("lost-zone", Seven with { HasZones = true }, (run, _) => LoseZoneAsync(run)),
         new("scale-to-three", Seven, (run, _) => StopAsync(run, run.Deployment.Members.Skip(3), Signal.Terminate, 15)),
         new("roll-in-pairs", Seven, (run, _) => RollAsync(run)),
     }.Select(scenario => scenario with { KeepsSessions = true });
+
+    public static Task LimitCpuAsync(Run run) => run.Faults.StutterAsync([.. run.Deployment.Members], 60, seed: 0);
 
     private static List<int> TwoVoters(Run run, int oldest) => [.. run.Deployment.Voters.Except([oldest]).Take(2)];
 

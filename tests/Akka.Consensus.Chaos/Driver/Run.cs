@@ -30,8 +30,6 @@ internal sealed class Run : IAsyncDisposable
 
     public LedgerAudit Ledger { get; }
 
-    public ProcessorLoad Load { get; } = new();
-
     /// <summary>How long a killed member stays away, so that its restart does not shorten the failover.</summary>
     public double FailoverTime => Deployment.Layout.IsPlain ? 55 : 20;
 
@@ -105,7 +103,6 @@ internal sealed class Run : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        Load.Dispose();
         await Deployment.DisposeAsync();
         if (HasPassed && Environment.GetEnvironmentVariable("CHAOS_KEEP_LOGS") is null)
             _folder.Delete(recursive: true);

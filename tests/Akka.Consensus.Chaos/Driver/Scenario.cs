@@ -54,6 +54,10 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         return survivors.Count > 0 ? survivors.Max(process => LongestGap([process], since)) : LongestGap(deployment.Processes, since);
     }
 
+    /// <summary>The longest wait of any member, across its restarts. So a system gains nothing by downing the callers.</summary>
+    private static double LongestWait(Deployment deployment, double since) =>
+        deployment.Replicas.Max(member => LongestGap(deployment.Processes.Where(process => process.Index == member), since));
+
     private static double LongestGap(IEnumerable<MemberProcess> callers, double since)
     {
         var responses = callers.SelectMany(process => process.Recorded<Reached>())
@@ -89,6 +93,8 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         var before = Instance.In(run.Deployment.Processes)
             .FindAll(i => i.Actor != RecordingWorker.Name && i.Start.At < since && (i.End is null || i.End > since));
         run.Figures["longest outage, s"] = $"{LongestOutage(run.Deployment, since):0.0}";
+        if (!layout.HasSeats)
+            run.Figures["longest wait of any member, s"] = $"{LongestWait(run.Deployment, since):0.0}";
         run.Figures["actors restarted"] = $"{before.Count(instance => instance.End is not null)} of {before.Count}";
         run.Figures["processes lost"] = $"{run.Deployment.Processes.Count(process => process.IsLost)}";
         foreach (var process in UndisturbedOf(run).Where(p => KeepsSessions && p.Recorded<SessionLost>().Any(lost => lost.At > since)))

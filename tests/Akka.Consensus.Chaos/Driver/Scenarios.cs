@@ -19,7 +19,9 @@ internal static class Scenarios
         new("outage-reset", Three, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30, resets: true)),
         new("pause-two", WithThreads with { Clients = 2 }, (run, oldest) =>
             Task.WhenAll(run.Faults.PauseAsync(Voter(oldest + 1), 30), run.Faults.PauseAsync(Voter(oldest + 2), 30))),
-        new("dead-link", Three, (run, oldest) => run.Faults.CutLinkAsync(Voter(oldest + 1), Voter(oldest + 2), 40)),
+        new("cpu-limit-short-sessions", new() { Backlog = 0, HasShortSessions = true }, (run, _) => QuorumScenarios.LimitCpuAsync(run)),
+        new("dead-link", Three, CutLinkAsync),
+        new("dead-link-tuned", Three with { StableAfter = 7 }, CutLinkAsync),
         new("busy-link", Three, (run, _) => SaturateLinkAsync(run)),
         new("quarantine", Three, QuarantineAsync),
         new("starved-voter", WithThreads with { Clients = 2 }, StarveNeededVoterAsync),
@@ -29,6 +31,7 @@ internal static class Scenarios
         new("roll", Three, (run, _) => RollAsync(run)),
         new("stop-all", Three with { Backlog = 0 }, (run, _) => StopAllAsync(run)),
         new("bank", Three with { Backlog = 0, HasBank = true }, (run, _) => BankAudit.MeasureAsync(run)) { HasOwnFigures = true },
+        new("idle", Three with { Backlog = 0, Clients = 2 }, (run, _) => IdleAsync(run)) { HasOwnFigures = true },
         .. CrashScenarios.All,
         .. QuorumScenarios.All,
         .. MigrationScenarios.All,
@@ -36,6 +39,22 @@ internal static class Scenarios
     ];
 
     private static int Voter(int number) => number % Layout.Voters;
+
+    private static Task CutLinkAsync(Run run, int oldest) => run.Faults.CutLinkAsync(Voter(oldest + 1), Voter(oldest + 2), 40);
+
+    /// <summary>Shows what the short intervals of a fast failover cost.</summary>
+    private static async Task IdleAsync(Run run)
+    {
+        run.Deployment.SetQuiet(true);
+        await Faults.Seconds(30);
+        using ProcessorLoad voters = new(run.Deployment.Processes.Take(Layout.Voters)),
+            others = new(run.Deployment.Processes.Skip(Layout.Voters));
+        var since = Record.Now;
+        await Faults.Seconds(60);
+        run.Figures["a voter, % of a core"] = $"{100 * voters.CoresBetween(since, Record.Now) / Layout.Voters:0.00}";
+        run.Figures["another member, % of a core"] = $"{100 * others.CoresBetween(since, Record.Now) / run.Deployment.Layout.Clients:0.00}";
+        run.Deployment.SetQuiet(false);
+    }
 
     private static async Task SaturateLinkAsync(Run run)
     {

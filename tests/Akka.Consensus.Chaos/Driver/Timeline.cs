@@ -3,12 +3,17 @@ using Akka.Consensus.Chaos.Application;
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>The steps of one start or failover. Each is printed with the cores that were busy since the previous step.</summary>
-internal sealed class Timeline(Run run, double since)
+/// <remarks>Create it before the event, because it samples the load.</remarks>
+internal sealed class Timeline(Deployment deployment) : IDisposable
 {
     // With less than one busy core, nothing ran for a part of the step. Above that, a wait can still hide behind other work.
     private const double Computing = 1;
 
     private readonly List<(double At, string Name)> _steps = [];
+    private readonly ProcessorLoad _load = new(deployment.Processes);
+
+    /// <summary>The time of the event.</summary>
+    public double Since { get; set; }
 
     /// <summary>Adds a step, unless it has not happened.</summary>
     public void Add(string name, double? at)
@@ -23,19 +28,24 @@ internal sealed class Timeline(Run run, double since)
     {
         AddRecorded(responses);
         Deployment.Say($"Timeline of {title}:");
-        var previous = since;
+        var previous = Since;
         foreach (var (at, name) in _steps.Where(step => step.At <= responses.Values.Max()).OrderBy(step => step.At))
         {
-            var cores = run.Load.CoresBetween(previous, at);
+            var cores = _load.CoresBetween(previous, at);
             var activity = cores < Computing ? "waits" : "computes";
-            Console.WriteLine($"  {at - since,6:0.00} s {at - previous,7:+0.00} s  {activity,-8} ({cores:0.0} cores)  until {name}");
+            Console.WriteLine($"  {at - Since,6:0.00} s {at - previous,7:+0.00} s  {activity,-8} ({cores:0.0} cores)  until {name}");
             previous = at;
         }
     }
 
+    public void Dispose() => _load.Dispose();
+
     private void AddRecorded(Dictionary<string, double> responses)
     {
         Add("the last ActorSystem has started", TimesOf(Milestone.SystemStarted).Max());
+        Add("the last node has read its journal", TimesOf(Milestone.JournalRead).Max());
+        Add("a node knows the voters", TimesOf(Milestone.VotersKnown).Min());
+        Add("a new node has a quorum", TimesOf(Milestone.QuorumFound).Min());
         Add("the first new member is up", TimesOf(Milestone.Up).Min());
         Add("the last new member is up", TimesOf(Milestone.Up).Order().Skip(1).Max());
         Add("the member is downed", TimesOf(Milestone.Downed).Min());
@@ -46,7 +56,7 @@ internal sealed class Timeline(Run run, double since)
         var starts = Recorded<Started>().Where(start => responses.ContainsKey(start.Actor)).OrderBy(start => start.At)
             .DistinctBy(start => start.Actor).ToList();
         var shards = starts.FindAll(start => start.Actor != ActorNames.Singleton);
-        var hasStarted = run.Deployment.Layout.HasLeases ? "has its lease" : "has started";
+        var hasStarted = deployment.Layout.HasLeases ? "has its lease" : "has started";
         Add($"the singleton {hasStarted}", starts.Find(start => start.Actor == ActorNames.Singleton)?.At);
         Add("the singleton responds", responses[ActorNames.Singleton]);
         Add($"the first of {shards.Count} shards {hasStarted}", shards.FirstOrDefault()?.At);
@@ -58,5 +68,5 @@ internal sealed class Timeline(Run run, double since)
         Recorded<Passed>().Where(passed => passed.Milestone == milestone).Select(passed => (double?)passed.At);
 
     private IEnumerable<T> Recorded<T>()
-        where T : Record => run.Deployment.Processes.SelectMany(process => process.Recorded<T>()).Where(record => record.At > since);
+        where T : Record => deployment.Processes.SelectMany(process => process.Recorded<T>()).Where(record => record.At > Since);
 }
