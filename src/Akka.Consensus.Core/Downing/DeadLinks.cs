@@ -32,6 +32,7 @@ internal class DeadLinks(TimeSpan wait)
     // Voters that work, but whose process is not a member. Akka admits no restarted process while a link is dead.
     private Dictionary<NodeId, TimeSpan> _outsideSince = [];
     private TimeSpan _settledAt = TimeSpan.MinValue;
+    private TimeSpan _recoveredAt = TimeSpan.MinValue;
 
     // The latest reading at which no plan was complete.
     private TimeSpan? _blockedAt;
@@ -57,12 +58,11 @@ internal class DeadLinks(TimeSpan wait)
     /// <param name="followsRule">Whether a member was ever seen to hold its lock. No other is chosen: it may have no leases.</param>
     public void Observe(TimeSpan now, Registry registry, IReadOnlyList<ClusterMember> cluster, Predicate<string> followsRule)
     {
-        var (members, previous) = (cluster.Select(member => member.Id).ToHashSet(), _deadSince.Keys.ToHashSet());
+        var members = cluster.Select(member => member.Id).ToHashSet();
         FindAlive(now, registry, cluster);
         FindLinks(now, registry);
-        ObserveMutual(now, registry, members, previous);
-        var areAllDue = _mutualSince is { } mutualSince && now - mutualSince >= StableAfter;
-        Due = [.. _deadSince.Keys.Where(link => areAllDue || IsDue(now, registry, link))];
+        ObserveMutual(now, registry, members);
+        Due = [.. _deadSince.Keys.Where(link => IsDue(now, registry, link))];
         Choice = null;
 
         // Planning begins before a link is due, because the link may recover at just that moment.
@@ -75,6 +75,8 @@ internal class DeadLinks(TimeSpan wait)
             _blockedAt = now;
         if (_blockedAt is { } blockedAt && !IsStable(now - blockedAt))
             return;
+        if (plan.Count > 0 && MayHurry(now, registry, survivors: _alive.Keys.Except(plan.Select(step => step.Id))))
+            Due = [.. _deadSince.Keys];
         foreach (var (id, resolved) in plan)
         {
             foreach (var link in resolved.Intersect(Due))
@@ -163,8 +165,10 @@ internal class DeadLinks(TimeSpan wait)
 
         // The links of a faulty member recover one after another, and the last would seem to have two equal ends. Links that were dead
         // only briefly do not count, so that one that flaps cannot postpone all decisions.
-        var recovered = _deadSince.Where(link => !dead.Contains(link.Key) && HasLiveEnds(link.Key));
-        if (recovered.Any(link => now - link.Value >= wait / 2))
+        var recovered = _deadSince.Where(link => !dead.Contains(link.Key) && HasLiveEnds(link.Key)).ToList();
+        if (recovered.Count > 0)
+            _recoveredAt = now;
+        if (recovered.Exists(link => now - link.Value >= wait / 2))
             _settledAt = now + wait / 2;
         _deadSince = dead.ToDictionary(link => link, link => _deadSince.GetValueOrDefault(link, now));
 
@@ -174,17 +178,22 @@ internal class DeadLinks(TimeSpan wait)
     /// <summary>
     /// The full wait lets the session of a crashed end expire. An end that reports its link has outlived it, and reaches the quorum, so
     /// there is nothing to wait for. That must hold for all links: if an end crashes after its report, the others report it, and it
-    /// reports none of them. As with Akka's resolver, any change of the links restarts the time.
+    /// reports none of them. A further link restarts the time. After a link has recovered, the others get the full wait to follow.
     /// </summary>
-    private void ObserveMutual(TimeSpan now, Registry registry, HashSet<string> members, HashSet<Link> previous)
+    private void ObserveMutual(TimeSpan now, Registry registry, HashSet<string> members)
     {
         var areAllMutual = _deadSince.Count > 0
             && _deadSince.Keys.All(link => members.Contains(link.One) && members.Contains(link.Other) && IsMutual(registry, link));
-        if (!areAllMutual || StableAfter >= wait)
+        var mayFollowRecovery = _deadSince.Values.Any(since => since < _recoveredAt);
+        if (!areAllMutual || mayFollowRecovery || StableAfter >= wait)
             _mutualSince = null;
-        else if (_mutualSince is null || !previous.SetEquals(_deadSince.Keys))
+        else if (_mutualSince is null || _deadSince.ContainsValue(now))
             _mutualSince = now;
     }
+
+    /// <summary>A report outlasts its process. The leader misses a crashed voter seconds before Akka's failure detector does.</summary>
+    private bool MayHurry(TimeSpan now, Registry registry, IEnumerable<string> survivors) =>
+        _mutualSince is { } since && now - since >= StableAfter && !survivors.Any(id => registry.IsUnresponsive(_alive[id]));
 
     /// <returns>The members to down, each with the links for which it was chosen. Empty if they would not repair the cluster.</returns>
     private List<(string Id, List<Link> Links)> Plan(TimeSpan now, Registry registry, Func<string, Link, bool> mayChoose,
@@ -213,5 +222,6 @@ internal class DeadLinks(TimeSpan wait)
         .ThenByDescending(id => IsQuarantined(registry, id))
         .ThenBy(id => IsCostly(registry, _alive[id]))
         .ThenBy(registry.HasReported)
+        .ThenByDescending(id => _mutualSince is not null && registry.IsUnresponsive(_alive[id]))
         .ThenByDescending(id => registry.Members.TryGetValue(id, out var registration) ? registration.Token.Value : long.MaxValue);
 }

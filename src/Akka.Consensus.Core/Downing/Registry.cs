@@ -75,6 +75,9 @@ internal sealed class Registry
 
     public bool IsVoter(NodeId? node) => Voters.Any(v => v.Node == node);
 
+    /// <summary>Whether a node is a voter that the leader cannot reach.</summary>
+    public bool IsUnresponsive(NodeId? node) => Voters.Any(v => v.Node == node && v.Health == MemberHealth.Silent);
+
     /// <summary>Whether a member's node votes. One that the leader cannot hear counts only if it has reported a dead link itself.</summary>
     public bool Works(string id, NodeId? node) => Voters.FirstOrDefault(v => v.Node == node)?.Health switch
     {

@@ -86,15 +86,43 @@ public sealed class DeadLinksSpec
     }
 
     [Fact]
-    public void A_plan_that_becomes_possible_should_wait_despite_a_short_stable_after()
+    public void A_link_that_remains_after_another_has_recovered_should_get_the_full_wait()
     {
         ShortenStableAfter();
-        Assert.Empty(ChosenDuring(seconds: 3, [.. ByVoter, .. ByHealthy]));
+        Assert.Empty(ChosenDuring(seconds: 3, [.. OneLink, Report(Healthy[0], Healthy[1]), Report(Healthy[1], Healthy[0])]));
 
-        Assert.Empty(ChosenDuring(seconds: 9, OneLink));
+        Assert.Empty(ChosenDuring(seconds: 17, OneLink));
 
         Assert.Equal([Healthy[0].Id], ChosenDuring(seconds: 1, OneLink));
     }
+
+    [Fact]
+    public void The_peer_of_a_voter_that_the_leader_misses_should_get_the_full_wait()
+    {
+        ShortenStableAfter();
+
+        Assert.Empty(ChosenDuring(seconds: 20, OneLink, MemberHealth.Silent));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Of_two_voters_the_one_that_the_leader_misses_should_be_chosen_after_stable_after(int missed)
+    {
+        ShortenStableAfter();
+        var members = Enumerable.Range(0, 3).Select(i => new ClusterMember($"app@n{i}:1#{i}", new NodeId($"n{i}"))).ToList();
+        var voters = members.Select((member, i) =>
+            new VoterStatus(member.Node!.Value, true, null, true) { Health = i == missed ? MemberHealth.Silent : MemberHealth.Healthy });
+        HeldLock[] reports = [Report(members[0], members[1]), Report(members[1], members[0])];
+        var registry = new Registry("app", [.. members.Select(Registration), .. reports], [.. voters]);
+
+        _links.Observe(TimeSpan.Zero, registry, members, followsRule: _ => true);
+        _links.Observe(_links.StableAfter, registry, members, followsRule: _ => true);
+
+        Assert.Equal(members[missed].Id, _links.Choice?.Id);
+    }
+
+    private static HeldLock Registration(ClusterMember member) => Held(ClusterLocks.Member(member.Id), ClusterLocks.ValueOf(member.Node));
 
     private void ShortenStableAfter() => _links = new(wait: TimeSpan.FromSeconds(20)) { StableAfter = TimeSpan.FromSeconds(5) };
 
@@ -102,12 +130,11 @@ public sealed class DeadLinksSpec
 
     private static HeldLock Held(string name, string value) => new(name, default, default, "", Waiting: 0) { Value = value };
 
-    private HashSet<string> ChosenDuring(int seconds, HeldLock[] reports)
+    private HashSet<string> ChosenDuring(int seconds, HeldLock[] reports, MemberHealth health = MemberHealth.Healthy)
     {
         ClusterMember[] members = [Voter, .. Healthy];
-        var registrations = members.Select(member => Held(ClusterLocks.Member(member.Id), ClusterLocks.ValueOf(member.Node)));
-        var registry = new Registry("app", [.. registrations, .. reports],
-            [new VoterStatus(Node, true, "tcp://app@voter:1", true) { Health = MemberHealth.Healthy }]);
+        var registry = new Registry("app", [.. members.Select(Registration), .. reports],
+            [new VoterStatus(Node, true, "tcp://app@voter:1", true) { Health = health }]);
         var chosen = new HashSet<string>();
         for (var i = 0; i < seconds; i++)
         {
