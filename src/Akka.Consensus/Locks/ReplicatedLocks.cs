@@ -23,7 +23,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         _broker = new Lazy<IActorRef>(StartBroker(system));
         var recorder = Locks.Witness.SessionRecorder.Of(system);
         Client.Current.OnOpened = recorder.Opened;
-        Shutdown.Register(system, Client, Consensus.Get(system).Settings.LeaveTimeout, recorder.Closed);
+        Shutdown.Register(system, Client, Consensus.Get(system).Settings.LeaveTimeout, recorder);
     }
 
     /// <summary>The locks of a session. The broker starts on first use. Without an ActorSystem it is <c>Nobody</c>.</summary>

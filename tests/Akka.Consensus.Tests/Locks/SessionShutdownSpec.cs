@@ -1,46 +1,59 @@
 using Akka.Actor;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Locks.Witness;
 using Akka.Consensus.Tests.Hosting;
+using Akka.Hosting;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Locks;
 
-/// <summary>What a stopping process leaves for its successor, which closes a session that was given up without a confirmation.</summary>
-public sealed class SessionShutdownSpec
+/// <summary>What a node leaves for its successor if the users of its locks are too late for the session to be closed.</summary>
+public sealed class SessionShutdownSpec : IDisposable
 {
-    [Fact]
-    public async Task A_session_whose_users_stop_in_time_should_be_reported_as_closed() =>
-        Assert.Equal([true], await ReportsAsync(Patience, CoordinatedShutdown.PhaseServiceStop));
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
+
+    private FileInfo[] SessionFiles => _folder.GetFiles($"*{Path.GetExtension(SessionFile.NewPath(_folder.FullName))}");
+
+    public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task A_session_whose_users_stop_with_the_system_should_be_left_to_the_successor() =>
-        Assert.Equal([false], await ReportsAsync(TimeSpan.Zero, CoordinatedShutdown.PhaseBeforeActorSystemTerminate));
-
-    [Fact]
-    public async Task A_session_whose_users_outlive_the_system_should_be_left_to_expire() =>
-        Assert.Empty(await ReportsAsync(TimeSpan.Zero, stoppingPhase: null));
-
-    private static async Task<List<bool>> ReportsAsync(TimeSpan limit, string? stoppingPhase)
+    public async Task Users_that_stop_with_the_system_should_leave_a_file_that_counts_only_after_the_exit()
     {
-        using var host = TestHost.Create(akka => akka.WithConsensusForDevelopment());
+        await RunAsync(userStops: true);
+
+        Assert.Equal(OperatingSystem.IsLinux() ? 1 : 0, SessionFiles.Count(file => file.Length > 0));
+        Assert.Empty(SessionFile.FindProven(_folder.FullName, Assert.Fail));
+    }
+
+    [Fact]
+    public async Task Users_that_outlive_the_system_should_leave_the_session_to_expire()
+    {
+        await RunAsync(userStops: false);
+
+        Assert.Empty(SessionFiles);
+    }
+
+    private async Task RunAsync(bool userStops)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.AddAkka("shop", akka => akka
+            .AddHocon("akka { loglevel = ERROR, consensus.client.leave-timeout = 100ms }", HoconAddMode.Prepend)
+            .WithConsensusForDevelopment(options => options.DataDirectory = _folder.FullName).WithConsensusClustering());
+        using var host = builder.Build();
         await host.StartAsync();
-        var (system, shutdown, user, reports) = (host.System(), new SessionShutdown(), new TaskCompletionSource(), new List<bool>());
+        var (system, user) = (host.System(), new TaskCompletionSource());
         var locks = (ReplicatedLocks)ReplicatedLocks.Get(system);
         await locks.Get("x").AcquireAsync(Patience);
-        shutdown.KeepOpenUntil(() => user.Task);
-        shutdown.Register(system, locks.Client, limit, reports.Add);
-        if (stoppingPhase is not null)
+        locks.Shutdown.KeepOpenUntil(() => user.Task);
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "stop-user", () =>
         {
-            CoordinatedShutdown.Get(system).AddTask(stoppingPhase, "stop-user", () =>
-            {
+            if (userStops)
                 user.SetResult();
-                return Task.FromResult(Done.Instance);
-            });
-        }
+            return Task.FromResult(Done.Instance);
+        });
 
         await host.StopAsync();
         await system.WhenTerminated.WaitAsync(Patience);
-        return reports;
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Consensus.Locks.Witness;
 
 namespace Akka.Consensus.Locks.Session;
 
@@ -22,32 +23,30 @@ internal sealed class SessionShutdown
     public void KeepOpenUntil(Func<Task> whenStopped) => _users.Enqueue(whenStopped);
 
     /// <summary>Adds the task to CoordinatedShutdown. Once the locks are given up, it reports whether the group has confirmed it.</summary>
-    public void Register(ActorSystem system, SessionClient client, TimeSpan limit, Action<bool> closed) =>
+    public void Register(ActorSystem system, SessionClient client, TimeSpan limit, SessionRecorder recorder) =>
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
             var users = WhenUsersStopped();
             await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!users.IsCompleted)
             {
-                system.RegisterOnTermination(() => GiveUpIfUnused(client, closed));
+                system.RegisterOnTermination(() => LeaveIfUnused(recorder));
                 return Done.Instance;
             }
 
             var isConfirmed = await client.CloseAsync(MayLackQuorum() && limit > WithoutOtherVoters ? WithoutOtherVoters : limit)
                 .ConfigureAwait(false);
             client.Current.Lease?.Abandon();
-            closed(isConfirmed);
+            recorder.Closed(isConfirmed);
             return Done.Instance;
         });
 
     private Task WhenUsersStopped() => Task.WhenAll(_users.Select(whenStopped => whenStopped()));
 
     /// <summary>A singleton that has found no successor runs until its ActorSystem terminates. The group cannot be reached then.</summary>
-    private void GiveUpIfUnused(SessionClient client, Action<bool> closed)
+    private void LeaveIfUnused(SessionRecorder recorder)
     {
-        if (!WhenUsersStopped().IsCompleted)
-            return;
-        client.Current.Lease?.Abandon();
-        closed(false);
+        if (WhenUsersStopped().IsCompleted)
+            recorder.LeaveAtExit();
     }
 }

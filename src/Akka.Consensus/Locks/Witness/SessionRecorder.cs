@@ -50,6 +50,16 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
             File.Delete(own.Path);
     });
 
+    /// <summary>Lets the successor close the session, but only after the exit: work that a stopped actor awaited may still run.</summary>
+    public void LeaveAtExit() => Try(() =>
+    {
+        if (_locked is not null || _latest is not { } open || _folder.Length == 0 || !OperatingSystem.IsLinux())
+            return;
+        var handle = OwnFile.OpenLocked(SessionFile.NewPath(_folder));
+        HeldUntilExit.Add(handle);
+        RandomAccess.Write(handle, Encoding.UTF8.GetBytes(open.ToLine()), 0);
+    });
+
     private SessionRecorder Start()
     {
         Try(ClosePredecessors);
