@@ -136,12 +136,16 @@ internal sealed class Deployment : IAsyncDisposable
     {
         while (await _timer.WaitForNextTickAsync())
         {
-            foreach (var process in _started.Where(p => Layout.HasSeats && p.Exit.IsCompleted && _gone.Add(p.Index)))
+            foreach (var process in _started.Where(p => HasLostAddress(p) && _gone.Add(p.Index)))
                 Network.Remove(process.Index);
             lock (_members)
                 _members.FindAll(m => this[m].Exit.IsCompleted && Volatile.Read(ref _holds[m]) == 0).ForEach(Restart);
         }
     }
+
+    /// <summary>A witness is a sidecar, so its pod keeps the address until it is replaced.</summary>
+    private bool HasLostAddress(MemberProcess process) =>
+        Layout.HasSeats && process.Exit.IsCompleted && !(Layout.ProvesExits && Members.Contains(process.Index));
 
     private void Restart(int member)
     {

@@ -43,9 +43,13 @@ internal sealed class Timeline(Deployment deployment) : IDisposable
     private void AddRecorded(Dictionary<string, double> responses)
     {
         Add("the last ActorSystem has started", TimesOf(Milestone.SystemStarted).Max());
-        Add("the last node has read its journal", TimesOf(Milestone.JournalRead).Max());
-        Add("a node knows the voters", TimesOf(Milestone.VotersKnown).Min());
-        Add("a new node has a quorum", TimesOf(Milestone.QuorumFound).Min());
+        if (!TimesOf(Milestone.Removed).Any())
+        {
+            Add("the last node has read its journal", TimesOf(Milestone.JournalRead).Max());
+            Add("the group exists", TimesOf(Milestone.VotersKnown).Min());
+            Add("the group has a leader", TimesOf(Milestone.QuorumFound).Min());
+        }
+
         Add("the first new member is up", TimesOf(Milestone.Up).Min());
         Add("the last new member is up", TimesOf(Milestone.Up).Order().Skip(1).Max());
         Add("the member is downed", TimesOf(Milestone.Downed).Min());
