@@ -12,7 +12,7 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<IActorRef, Guid> _watched = [];
-    private readonly HashSet<string> _unanswered = [];
+    private readonly Dictionary<string, double> _unansweredSince = [];
     private bool _isChecking;
     private bool _isQuiet;
 
@@ -27,31 +27,35 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
             case Quiet quiet:
                 _isQuiet = quiet.IsOn;
                 break;
-            case Chase when _unanswered.Count > 0:
-                foreach (var actor in _unanswered)
+            case Chase when _unansweredSince.Count > 0:
+                foreach (var actor in _unansweredSince.Keys)
                     route(actor).Tell(new Request(actor, Record.Now));
 
                 // Before the first response, Akka buffers all requests, and repeating them only adds load.
-                var pause = _watched.Count == 0 ? 4 * Interval : _unanswered.Count > MaxOneTimeRequests ? Interval : Interval / 5;
+                var pause = _watched.Count == 0 ? 4 * Interval : _unansweredSince.Count > MaxOneTimeRequests ? Interval : Interval / 5;
                 Timers.StartSingleTimer(nameof(Chase), new Chase(), pause);
                 break;
             case Tick when !_isQuiet:
                 var probed = new Probed();
                 probed.Write();
-                foreach (var actor in ActorNames.Probed(layout.Replicas).Concat(_unanswered.Take(MaxOneTimeRequests)))
+                foreach (var actor in ActorNames.Probed(layout.Replicas).Concat(_unansweredSince.Keys.Take(MaxOneTimeRequests)))
                     route(actor).Tell(new Request(actor, probed.At));
                 if (!_isChecking)
                     CheckAsync(Context.System).PipeTo(Self);
                 _isChecking = true;
                 break;
             case RequestOnce once:
-                _unanswered.UnionWith(once.Actors);
+                foreach (var actor in once.Actors)
+                    _unansweredSince[actor] = Record.Now;
                 if (once.IsUrgent)
                     Self.Tell(new Chase());
                 break;
             case Response response:
                 new Reached(response.Actor, response.SentAt).Write();
-                _unanswered.Remove(response.Actor);
+
+                // The driver does not count a response to an earlier request, so that must not end the repetition.
+                if (response.SentAt >= _unansweredSince.GetValueOrDefault(response.Actor))
+                    _unansweredSince.Remove(response.Actor);
                 if (response.Instance != Guid.Empty)
                     _watched[Context.Watch(Sender)] = response.Instance;
                 break;
@@ -87,7 +91,7 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
         var state = Cluster.Cluster.Get(Context.System).State;
         var up = state.Members.Except(state.Unreachable).Where(m => m.Status == Cluster.MemberStatus.Up).Select(m => $"{m.UniqueAddress}");
         var problems = report.Entries.Where(e => e.Value.Status != HealthStatus.Healthy).Select(e => $"{e.Key}: {e.Value.Description}");
-        return new View([.. up], state.Members.Count, [.. _watched.Values], _unanswered.Count, [.. problems], voters)
+        return new View([.. up], state.Members.Count, [.. _watched.Values], _unansweredSince.Count, [.. problems], voters)
         {
             IsReady = Cluster.Cluster.Get(Context.System).SelfMember.Status == Cluster.MemberStatus.Up
                 && report.Status != HealthStatus.Unhealthy,
