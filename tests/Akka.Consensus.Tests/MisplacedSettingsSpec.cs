@@ -1,21 +1,17 @@
 using Akka.Configuration;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests;
 
 /// <summary>A setting of ours that has no effect is reported. A voter does not start if that leaves it unprotected.</summary>
-public sealed class MisplacedSettingsSpec : IDisposable
+public sealed class MisplacedSettingsSpec : TestBed
 {
     private const string Secret = "a-secret-of-sufficient-length";
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
     [InlineData("consensus { operator-secret = X }", "operator-secret")]
@@ -89,25 +85,22 @@ public sealed class MisplacedSettingsSpec : IDisposable
     {
         var appSettings = new ConfigurationBuilder().AddInMemoryCollection([new("Akka:Consensus:OperatorSecret", Secret)]).Build();
 
-        await using var host = await StartAsync("akka.election-timeout = 5s, akka.consensus.group-key = short",
+        var host = await StartAsync("akka.election-timeout = 5s, akka.consensus.group-key = short",
             services => services.AddSingleton<IConfiguration>(appSettings));
 
         foreach (var expected in new[] { "akka.election-timeout has no", "group-key has fewer", "Akka:Consensus:OperatorSecret has no" })
-            await UntilAsync(() => host.Warnings.Any(warning => warning.Contains(expected, StringComparison.Ordinal)));
+            await UntilAsync(() => host.Problems().Any(warning => warning.Contains(expected, StringComparison.Ordinal)));
     }
 
     [Fact]
     public void A_voter_should_not_start_with_a_misplaced_secret() => Assert.Throws<ConsensusConfigurationException>(() =>
-        new Journal.SoleVoter(_folder, further: ConfigurationFactory.ParseString($"consensus.operator-secret = {Secret}")));
+        new Journal.SoleVoter(Folder, further: ConfigurationFactory.ParseString($"consensus.operator-secret = {Secret}")));
 
     private static Config Parse(string hocon) => ConfigurationFactory
         .ParseString($"akka.loglevel = INFO\n{hocon.Replace("= X", $"= {Secret}", StringComparison.Ordinal)}")
         .WithFallback(Consensus.DefaultConfig());
 
-    private Task<LoggedHost> StartAsync(string hocon, Action<IServiceCollection> services)
-    {
-        var port = FreePorts.Take(1);
-        return LoggedHost.StartAsync(port, port, akka => akka.AddHocon(hocon, HoconAddMode.Prepend)
-            .WithConsensus(new ConsensusOptions { NodeId = "node-1", Members = ["node-1"], DataDirectory = _folder }), services);
-    }
+    private Task<IHost> StartAsync(string hocon, Action<IServiceCollection> services) =>
+        StartMemberAsync(akka => akka.AddHocon(hocon, HoconAddMode.Prepend)
+            .WithConsensus(new ConsensusOptions { NodeId = "node-1", Members = ["node-1"], DataDirectory = Folder }), before: services);
 }

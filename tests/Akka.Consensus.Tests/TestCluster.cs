@@ -4,7 +4,6 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Tests.Journal;
 using Akka.Remote.Transport;
-using Xunit;
 
 namespace Akka.Consensus.Tests;
 
@@ -12,15 +11,8 @@ namespace Akka.Consensus.Tests;
 /// Three voters in this process, each with its own ActorSystem, port, and journal on disk; and a client outside the cluster. If a test
 /// has injected a fault, disposal ends the fault and checks that each voter votes.
 /// </summary>
-public sealed class TestCluster : IAsyncLifetime
+public sealed class TestCluster : TestBed
 {
-    /// <summary>
-    /// Settings under <c>akka</c> that let a session, and a call without a timeout, outlast a stall and an election. A test that expects a
-    /// timeout sets its own.
-    /// </summary>
-    public const string LongTimeouts = "consensus.client.request-timeout = 30s, consensus.client.session-ttl = 60s, "
-        + "coordination.lease.consensus.lease-operation-timeout = 30s";
-
     /// <summary>
     /// A setting under <c>akka.consensus</c> for tests that stop or cut off voters. In the others, a busy machine must not depose a leader.
     /// </summary>
@@ -34,7 +26,6 @@ public sealed class TestCluster : IAsyncLifetime
     private readonly Dictionary<int, RestartWatch> _restarts = [];
     private readonly HashSet<int> _lost = [];
     private readonly HashSet<ActorSystem> _throttled = [];
-    private readonly List<ActorSystem> _clients = [];
     private readonly string _settings;
     private readonly string _membership;
     private readonly Config _further;
@@ -58,7 +49,7 @@ public sealed class TestCluster : IAsyncLifetime
     }
 
     /// <summary>Waits for the group, and for Akka's cluster: without the first seed node, the others could not form it.</summary>
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
         await LocalGroup.UntilFoundedAsync(_nodes.Values);
         var addresses = _nodes.Values.Select(node => Cluster.Cluster.Get(node).SelfAddress).ToHashSet();
@@ -130,11 +121,8 @@ public sealed class TestCluster : IAsyncLifetime
     private void Start(int index, string settings)
     {
         var (id, joins) = (IdOf(index), index >= _founders);
-        var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
+        var system = StartSystem("consensus", BaseConfig($$"""
             akka {
-              loglevel = WARNING
-              {{LongTimeouts}}
-              actor.provider = cluster
               remote {{_group.RemoteOf(index)}}
               cluster {
                 roles = ["consensus", "consensus-node.{{id}}"{{(joins ? ", \"consensus-group.default\"" : "")}}]
@@ -142,10 +130,9 @@ public sealed class TestCluster : IAsyncLifetime
                 {{LocalGroup.Membership}}
                 {{_membership}}
               }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
               consensus { node-id = {{id}}, members = [{{string.Join(", ", Enumerable.Range(0, _founders).Select(IdOf))}}] }
               consensus { join = {{(joins ? "on" : "off")}}, election-timeout = 5s }
-              consensus { data-dir = {{Quoted(DataOf(index))}}, {{RestartWatch.Patient}}, {{Key}}, {{settings}} }
+              consensus { data-dir = {{Quoted(DataOf(index))}}, {{Key}}, {{settings}} }
             }
             """).WithFallback(_further).WithFallback(Consensus.ThreadsConfig()));
         _restarts[index] = new RestartWatch(system);
@@ -203,42 +190,20 @@ public sealed class TestCluster : IAsyncLifetime
     /// <summary>A new process outside the cluster.</summary>
     /// <param name="config">Additional configuration.</param>
     /// <param name="hasThreadsOfItsOwn">Whether Akka uses dedicated threads instead of the .NET thread pool.</param>
-    public ActorSystem Outsider(string config = "", bool hasThreadsOfItsOwn = true)
-    {
-        var system = ActorSystem.Create("client", ConfigurationFactory.ParseString($$"""
-            akka {
-              loglevel = WARNING
-              {{LongTimeouts}}
-              actor.provider = remote
-              remote {{_group.RemoteOf(null)}}
-              consensus.client.contact-points = [{{_group.Seeds}}]
-            }
-            {{config}}
-            """).WithFallback(hasThreadsOfItsOwn ? Consensus.ThreadsConfig() : Config.Empty));
-        _clients.Add(system);
-        return system;
-    }
+    public ActorSystem Outsider(string config = "", bool hasThreadsOfItsOwn = true) => StartSystem("client", BaseConfig($$"""
+        akka.remote {{_group.RemoteOf(null)}}
+        akka { actor.provider = remote, consensus.client.contact-points = [{{_group.Seeds}}] }
+        {{config}}
+        """).WithFallback(hasThreadsOfItsOwn ? Consensus.ThreadsConfig() : Config.Empty));
 
     /// <summary>A new process that joins the cluster and does not vote, with further configuration.</summary>
-    public ActorSystem Member(string config = "")
-    {
-        var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
-            akka {
-              loglevel = WARNING
-              {{LongTimeouts}}
-              actor.provider = cluster
-              remote {{_group.RemoteOf(null)}}
-              cluster { seed-nodes = [{{_group.Seeds}}], log-info = off, downing-provider-class = "", {{Swift}} }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus.{{Key}}
-            }
-            {{config}}
-            """).WithFallback(Consensus.ThreadsConfig()));
-        _clients.Add(system);
-        return system;
-    }
+    public ActorSystem Member(string config = "") => StartSystem("consensus", BaseConfig($$"""
+        akka.remote {{_group.RemoteOf(null)}}
+        akka { cluster.seed-nodes = [{{_group.Seeds}}], consensus.{{Key}} }
+        {{config}}
+        """).WithFallback(Consensus.ThreadsConfig()));
 
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
         try
         {
@@ -250,7 +215,7 @@ public sealed class TestCluster : IAsyncLifetime
         }
         finally
         {
-            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(LocalGroup.AbortAsync));
+            await base.DisposeAsync();
             _group.Delete();
         }
     }

@@ -45,13 +45,13 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         var node = cluster.Node(index);
         var outsider = cluster.Outsider();
         Consensus.Get(outsider); // registers its serializers
-        var refusals = Watch<Warning>(node, w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal)
+        var refused = new Recorder<Warning>().Listen(node).FirstAsync(w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal)
             && w.LogSource.Contains(RolePaths.NameOf((Role)role), StringComparison.Ordinal));
 
         Remote(outsider, node, RolePaths.PathOf("default", (Role)role))
             .Tell(new Packet(new RoleAddress(FromRole(kind), Named.Value), Message(kind)), ActorOfNamed(outsider));
 
-        Assert.Contains(kind, $"{(await refusals.ReadAsync().AsTask().WaitAsync(Patience)).Message}", StringComparison.Ordinal);
+        Assert.Contains(kind, $"{(await refused).Message}", StringComparison.Ordinal);
         await using var held = await cluster.Client().Get($"gateway/{role}/{kind}").AcquireAsync(Patience);
         Assert.False(Consensus.Get(node).Failed.IsCompleted);
     }
@@ -68,12 +68,13 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Assert.Equal(1, Answer(await answers.ReadAsync().AsTask().WaitAsync(Patience)).Id);
         var tunnel = (await back.Reader.ReadAsync().AsTask().WaitAsync(Patience)).Path.ToStringWithoutAddress();
         Assert.Contains($"/{ClientGateway.Name}/", tunnel, StringComparison.Ordinal);
-        var unhandled = Watch<UnhandledMessage>(cluster.Node(1), u => u.Recipient.Path.ToStringWithoutAddress() == tunnel);
+        var unhandled = new Recorder<UnhandledMessage>().Listen(cluster.Node(1))
+            .FirstAsync(u => u.Recipient.Path.ToStringWithoutAddress() == tunnel);
 
         Remote(stranger, cluster.Node(1), tunnel)
             .Tell(new Packet(RoleAddress.Proposer(Named), new SessionEnded(new SessionId(7))), ActorOfNamed(stranger));
 
-        Assert.IsType<SessionEnded>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
+        Assert.IsType<SessionEnded>(Assert.IsType<Packet>((await unhandled).Message).Message);
     }
 
     [Theory(DisplayName = "A client should reject a response meant for another client that named it as the sender")]
@@ -148,7 +149,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         var node = cluster.Node(1);
         var outsider = cluster.Outsider();
         Consensus.Get(outsider);
-        var unhandled = Watch<UnhandledMessage>(node, u => u.Recipient.Path.Name == ClientGateway.Name);
+        var unhandled = new Recorder<UnhandledMessage>().Listen(node).TakeAsync(2, u => u.Recipient.Path.Name == ClientGateway.Name);
         var gateway = Remote(outsider, node, RolePaths.GatewayOf("default"));
         var (listener, answers) = Listen(outsider);
         var stolen = ClientId.Of("host/1", new ClientSecret(1, 2));
@@ -157,8 +158,8 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         gateway.Tell(new Packet(RoleAddress.Client(stolen), new StatusQuery(stolen, 1)), listener);
         gateway.Tell(new Packet(RoleAddress.Client(Client), new StatusQuery(Client, 2)), listener);
 
-        Assert.IsType<Heartbeat>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
-        Assert.IsType<StatusQuery>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
+        Assert.IsType<Heartbeat>(Assert.IsType<Packet>((await unhandled)[0].Message).Message);
+        Assert.IsType<StatusQuery>(Assert.IsType<Packet>((await unhandled)[1].Message).Message);
         Assert.Equal(2, Assert.IsType<StatusAnswer>(Assert.IsType<Packet>(await answers.ReadAsync().AsTask().WaitAsync(Patience)).Message)
             .Id);
     }
@@ -174,13 +175,13 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         var node = cluster.Node(index);
         var outsider = cluster.Outsider();
         Consensus.Get(outsider); // registers its serializers
-        var refusals = Watch<Warning>(node, w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal)
+        var refused = new Recorder<Warning>().Listen(node).FirstAsync(w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal)
             && w.LogSource.Contains($"/{actor}", StringComparison.Ordinal));
         var target = Remote(outsider, node, $"/system/consensus/default/{actor}");
 
         target.Tell(new Packet(RoleAddress.Client(Client), Request(kind, index)), Sender(outsider));
 
-        var refusal = await refusals.ReadAsync().AsTask().WaitAsync(Patience);
+        var refusal = await refused;
         Assert.Contains($" was a {kind} ", $"{refusal.Message}", StringComparison.Ordinal);
     }
 
@@ -260,29 +261,12 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         return (system.ActorOf(Props.Create(() => new Listener(heard.Writer, senders))), heard.Reader);
     }
 
-    /// <summary>Subscribes to the matching events on a system's event stream.</summary>
-    private static ChannelReader<T> Watch<T>(ActorSystem system, Func<T, bool> which)
-    {
-        var seen = Channel.CreateUnbounded<T>();
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Watcher<T>(seen.Writer, which))), typeof(T));
-        return seen.Reader;
-    }
-
     private sealed class Listener(ChannelWriter<object> heard, ChannelWriter<IActorRef>? senders) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
             senders?.TryWrite(Sender);
             heard.TryWrite(message);
-        }
-    }
-
-    private sealed class Watcher<T>(ChannelWriter<T> seen, Func<T, bool> which) : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            if (message is T happened && which(happened))
-                seen.TryWrite(happened);
         }
     }
 }

@@ -18,15 +18,7 @@ public sealed class PeersSpec : IAsyncLifetime
     private static readonly Core.RoleAddress Receiver = Core.RoleAddress.Acceptor(Self);
     private static readonly NodeAddress Elsewhere = new("akka.tcp", "consensus", "127.0.0.1", 1);
 
-    private readonly ActorSystem _system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString("""
-        akka {
-          loglevel = WARNING
-          actor.provider = cluster
-          remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-          cluster { log-info = off, downing-provider-class = "" }
-          consensus.members = [node-1, node-2]
-        }
-        """));
+    private readonly ActorSystem _system = ActorSystem.Create("consensus", TestBed.BaseConfig("akka.consensus.members = [node-1, node-2]"));
 
     public async Task InitializeAsync()
     {

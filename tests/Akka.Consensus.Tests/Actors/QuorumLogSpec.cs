@@ -103,7 +103,7 @@ public sealed class QuorumLogSpec
 
         ShutDown(quorum, hasExited, downBefore, "c", "c");
 
-        Assert.Equal(warnings, _log.All.Count);
+        Assert.Equal(warnings, _log.All.Count());
     }
 
     [Theory]
@@ -158,7 +158,7 @@ public sealed class QuorumLogSpec
         for (var second = 0; second < 3; second++)
             quorum.WatchShutdown(TimeSpan.FromSeconds(second), View(down, "a"), staying);
 
-        Assert.Equal(warnings, _log.All.Count);
+        Assert.Equal(warnings, _log.All.Count());
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
@@ -45,13 +44,13 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
     public async Task A_follower_should_vote_again_after_a_failed_write()
     {
         var follower = (await _cluster.LeaderAsync() + 1) % 3;
-        var errors = Log<Error>(_cluster.Node(follower));
+        var log = new RecordedLog(_cluster.Node(follower));
         await _cluster.EachVoterVotesAsync();
 
         using (new RefusedWrites(Path.Combine(_cluster.DataOf(follower), "journal.dat")))
         {
             await using var held = await _cluster.Client().Get("a").AcquireAsync(Patience);
-            await UntilAsync(() => errors.Any(e => $"{e.Message}".Contains("could not write to its journal", StringComparison.Ordinal)));
+            await log.FirstAsync<Error>("could not write to its journal");
         }
 
         await _cluster.EachVoterVotesAsync();
@@ -62,7 +61,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
     {
         var (outsider, member) = (_cluster.Outsider(), _cluster.Member());
         Consensus.Get(outsider); // registers its serializers
-        var warnings = Nodes.ToDictionary(node => node, Log<Warning>);
+        var warnings = Nodes.ToDictionary(node => node, node => new Recorder<Warning>().Listen(node));
         var gate = StartGate(member, "gate");
         await UntilAsync(() => Consensus.Get(member).Peers.Known.Length == 3);
         await UntilHeardAsync();
@@ -169,17 +168,5 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
         var transaction = AtomicCommit.Get(from).Begin(new TransactionOptions { Protocol = protocol });
         transaction.Enlist(participant, new Move("", 1));
         return transaction.CommitAsync(Patience);
-    }
-
-    private static ConcurrentQueue<T> Log<T>(ActorSystem system)
-    {
-        var seen = new ConcurrentQueue<T>();
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener<T>(seen))), typeof(T));
-        return seen;
-    }
-
-    private sealed class Listener<T>(ConcurrentQueue<T> seen) : UntypedActor
-    {
-        protected override void OnReceive(object message) => seen.Enqueue((T)message);
     }
 }

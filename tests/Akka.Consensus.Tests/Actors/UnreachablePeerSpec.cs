@@ -23,7 +23,7 @@ public sealed class UnreachablePeerSpec
         var gates = new Gates(TimeSpan.Zero, _log, TimeSpan.FromMilliseconds(100), isSeeking: () => true);
         gates.Close(_peer);
 
-        await UntilAsync(() => gates.TryPass(_peer) || !_log.All.IsEmpty);
+        await UntilAsync(() => gates.TryPass(_peer) || _log.All.Any());
         Assert.False(gates.TryPass(_peer));
         using var listener = new TcpListener(IPAddress.Loopback, _peer.Port!.Value);
         listener.Start();
@@ -40,19 +40,19 @@ public sealed class UnreachablePeerSpec
         var routes = new ParticipantRoutes((ExtendedActorSystem)system, gates, () => []);
 
         // Without Akka.Remote, each message for another process is a dead letter.
-        using var letters = Inbox.Create(system);
-        system.EventStream.Subscribe<AllDeadLetters>(letters.Receiver);
+        var letters = new Recorder<AllDeadLetters>().Listen(system);
 
         gates.Close(_peer);
         Send("while-gated");
         gates.Open(_peer);
         Send("afterwards");
 
-        var first = Assert.IsAssignableFrom<AllDeadLetters>(await letters.ReceiveAsync(Patience));
+        var first = await letters.FirstAsync();
         Assert.Equal($"{_peer}/user/afterwards", Assert.IsType<Packet>(first.Message).RelayTo);
 
         void Send(string name) => routes.Send($"{_peer}/user/{name}",
-            new Packet(RoleAddress.Proposer(new NodeId("node-1")), new StatusQuery(new ClientId("any"), 1)), letters.Receiver);
+            new Packet(RoleAddress.Proposer(new NodeId("node-1")), new StatusQuery(new ClientId("any"), 1)),
+            ((ExtendedActorSystem)system).Guardian);
     }
 
     [Theory]

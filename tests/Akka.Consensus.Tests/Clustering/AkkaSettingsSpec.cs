@@ -4,7 +4,6 @@ using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Internals;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Coordination;
 using Akka.Hosting;
 using Akka.Management;

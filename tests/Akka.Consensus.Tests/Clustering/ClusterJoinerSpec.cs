@@ -4,7 +4,6 @@ using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.Hosting;

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Actor.Dsl;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting;

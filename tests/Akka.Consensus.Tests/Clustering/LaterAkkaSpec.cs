@@ -4,7 +4,6 @@ using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Lease;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Coordination;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;

@@ -9,7 +9,6 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
-using Akka.Consensus.Tests.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;
 

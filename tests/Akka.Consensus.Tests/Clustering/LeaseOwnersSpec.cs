@@ -4,7 +4,6 @@ using Akka.Cluster.Sharding;
 using Akka.Consensus.Clustering;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Coordination;
 using Akka.Hosting;
 using Xunit;
@@ -69,12 +68,12 @@ public sealed class LeaseOwnersSpec : ClusteredHosts
     [Fact]
     public async Task A_member_that_selects_the_provider_without_leases_should_down_itself_with_a_closed_gate()
     {
-        await using var host = await LoggedHost.StartAsync(port: 0, seed: 0, akka => akka.WithConsensusForDevelopment().AddHocon($"""
+        var host = await StartMemberAsync(akka => akka.WithConsensusForDevelopment().AddHocon($"""
             akka.cluster.downing-provider-class = "{typeof(ConsensusDowningProvider).AssemblyQualifiedName}"
             """, HoconAddMode.Prepend));
-        var (gate, state) = (LeaseGate.Of(host.System), MemberState.Of(host.System));
+        var (gate, state) = (LeaseGate.Of(host.System()), MemberState.Of(host.System()));
 
-        await host.System.WhenTerminated.WaitAsync(Patience);
+        await host.System().WhenTerminated.WaitAsync(Patience);
 
         Assert.Contains("requires a lease", state.DownReason, StringComparison.Ordinal);
         Assert.False(gate.IsOpen);

@@ -5,7 +5,6 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Event;
 using Akka.Remote;
 using Xunit;
@@ -33,7 +32,7 @@ public sealed class OutageSpec : ClusteredHosts
         earlier.Tell(PoisonPill.Instance);
         await inEffect.WaitAsync(Patience);
         toFirst.IsBlackhole = toSecond.IsBlackhole = true;
-        Warnings.Clear();
+        Log.Events.Clear();
         await actor.GracefulStop(Patience);
         await UntilAsync(() => FailuresAt(toFirst) >= 3 && FailuresAt(toSecond) >= 3);
         Assert.False(terminated.IsCompleted);
@@ -89,8 +88,7 @@ public sealed class OutageSpec : ClusteredHosts
         await UntilUpAsync(staying, leaving);
         var (system, mayExit) = (staying.System(), new TaskCompletionSource<Done>());
         CoordinatedShutdown.Get(leaving.System()).AddTask(CoordinatedShutdown.PhaseClusterExiting, "test", () => mayExit.Task);
-        using var errors = Inbox.Create(system);
-        system.EventStream.Subscribe<Error>(errors.Receiver);
+        var errors = new Recorder<Error>().Listen(system);
         _ = leaving.StopAsync();
         await UntilAsync(() => ClusterOf(staying).State.Members.Any(member => member.Status == Cluster.MemberStatus.Exiting));
 
@@ -100,8 +98,7 @@ public sealed class OutageSpec : ClusteredHosts
 
         await UntilAsync(() => Warnings.Any(line => line.Contains("EndpointDisassociatedException", StringComparison.Ordinal)));
         await endpoint.Supervisor.Self.Ask<ActorIdentity>(new Identify(0), Patience);
-        system.EventStream.Publish(new Error(null, "test", GetType(), "The end."));
-        Assert.Equal("The end.", $"{Assert.IsType<Error>(await errors.ReceiveAsync(Patience)).Message}");
+        Assert.Empty(errors);
         mayExit.SetResult(Done.Instance);
     }
 

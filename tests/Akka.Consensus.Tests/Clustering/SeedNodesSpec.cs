@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Downing;
-using Akka.Consensus.Tests.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;
 

@@ -5,7 +5,6 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Replication;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Event;
 using Akka.Hosting;
@@ -19,7 +18,8 @@ public sealed class SerializationChecksSpec : ClusteredHosts
 {
     private static readonly string[] Maps = ["paxos", "master-slave", "multi-master", "two-phase"];
 
-    private readonly ConcurrentQueue<Exception> _failures = [];
+    private IEnumerable<Exception> Failures => Log.Events.OfType<Error>().Select(error => error.Cause)
+        .Where(cause => $"{cause}".Contains("Failed to serialize", StringComparison.Ordinal));
 
     // With serialize-creators, Akka.Remote blocks when it opens a connection, so only a single node can use it.
     [Theory]
@@ -32,9 +32,9 @@ public sealed class SerializationChecksSpec : ClusteredHosts
             hosts = [.. hosts, await StartHostAsync(setting, id, voters.Split(' '))];
 
         var use = UseAsync(hosts);
-        await UntilAsync(() => use.IsCompleted || !_failures.IsEmpty);
+        await UntilAsync(() => use.IsCompleted || Failures.Any());
 
-        Assert.True(_failures.IsEmpty, string.Join('\n', _failures.Select(failure => failure.Message).Distinct()));
+        Assert.False(Failures.Any(), string.Join('\n', Failures.Select(failure => failure.Message).Distinct()));
         await use;
     }
 
@@ -60,11 +60,7 @@ public sealed class SerializationChecksSpec : ClusteredHosts
 
     // Most strategies of maps need fixed ids.
     private Task<IHost> StartHostAsync(string setting, string id, string[] voters) => StartAsync(
-        akka => akka.WithSingleton<Runner>("runner", Props.Create<Runner>()).WithActors((system, registry) =>
-        {
-            system.EventStream.Subscribe<Error>(system.ActorOf(Props.Create<FailureRecorder>(_failures).WithDeploy(Deploy.Local)));
-            ReplicatedMaps.Get(system);
-        }),
+        akka => akka.WithSingleton<Runner>("runner", Props.Create<Runner>()).WithActors((system, _) => ReplicatedMaps.Get(system)),
         $$"""
         akka.actor.{{setting}} = on
         akka.actor.serializers.references = "{{typeof(References).AssemblyQualifiedName}}"
@@ -94,14 +90,5 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         }
 
         public override object FromBinary(byte[] bytes, Type type) => _objects[new Guid(bytes)];
-    }
-
-    private sealed class FailureRecorder : ReceiveActor
-    {
-        public FailureRecorder(ConcurrentQueue<Exception> failures) => Receive<Error>(error =>
-        {
-            if ($"{error.Cause}".Contains("Failed to serialize", StringComparison.Ordinal))
-                failures.Enqueue(error.Cause);
-        });
     }
 }

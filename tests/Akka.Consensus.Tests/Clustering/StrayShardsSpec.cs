@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;

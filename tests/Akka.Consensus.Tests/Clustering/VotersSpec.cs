@@ -2,7 +2,6 @@ using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Locks;
-using Akka.Consensus.Tests.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;

@@ -7,7 +7,6 @@ using Akka.Consensus.Clustering;
 using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.Hosting;

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Tests.Direct;
 
 /// <summary>A client without an ActorSystem, and a real voter behind a proxy.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "xUnit calls DisposeAsync.")]
-public sealed class DirectClientSpec : IAsyncLifetime
+public sealed class DirectClientSpec : TestBed
 {
     private static readonly LockClientSettings Patient = new()
     {
@@ -20,7 +20,6 @@ public sealed class DirectClientSpec : IAsyncLifetime
         Core = new() { SessionTimeToLive = TimeSpan.FromHours(1) },
     };
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly int _port = FreePorts.Take(1);
     private readonly TcpProxy _proxy;
     private ActorSystem _voter = null!;
@@ -108,13 +107,13 @@ public sealed class DirectClientSpec : IAsyncLifetime
     public async Task The_voter_should_learn_that_it_has_ended()
     {
         StartVoter();
-        var gated = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _voter.EventStream.Subscribe<LogEvent>(_voter.ActorOf(Props.Create(() => new GateListener(gated))));
+        var log = new RecordedLog(_voter);
 
         using (var client = Connect())
             await LocksOf(client).GetStatusAsync();
 
-        Assert.Contains("has shut down", await gated.Task.WaitAsync(Patience), StringComparison.Ordinal);
+        // Akka tells only in its log why it has gated an address.
+        Assert.Contains("has shut down", await log.FirstAsync<LogEvent>("now gated"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,21 +122,17 @@ public sealed class DirectClientSpec : IAsyncLifetime
     {
         await using var stalling = new TcpProxy(_port) { IsCut = (_, isAnswer) => isAnswer };
         StartVoter();
-        var gated = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _voter.EventStream.Subscribe<LogEvent>(_voter.ActorOf(Props.Create(() => new GateListener(gated))));
+        var log = new RecordedLog(_voter);
 
         using var client = new DirectClient([Contact.WithPort(stalling.Port)], Patient, tls: null, complain: _ => { });
 
-        Assert.Contains("has shut down", await gated.Task.WaitAsync(Patience), StringComparison.Ordinal);
+        Assert.Contains("has shut down", await log.FirstAsync<LogEvent>("now gated"), StringComparison.Ordinal);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
-        await _voter.Terminate();
+        await base.DisposeAsync();
         await _proxy.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
     }
 
     private static ReplicatedLocks LocksOf(DirectClient client) => new(client.Session);
@@ -146,28 +141,14 @@ public sealed class DirectClientSpec : IAsyncLifetime
 
     private void StartVoter(bool hasOurTransport = true)
     {
-        _voter = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
+        _voter = StartSystem("consensus", BaseConfig(Silent + $$"""
             akka {
               loglevel = DEBUG
-              stdout-loglevel = OFF
-              loggers = []
-              actor.provider = cluster
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port}}, public-port = {{_proxy.Port}} }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
-              cluster { roles = ["consensus", "consensus-node.node-1"], seed-nodes = ["{{Contact}}"], downing-provider-class = "" }
-              consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(_folder)}} }
+              remote.dot-netty.tcp { port = {{_port}}, public-port = {{_proxy.Port}} }
+              cluster { roles = ["consensus", "consensus-node.node-1"], seed-nodes = ["{{Contact}}"] }
+              consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(Folder)}} }
             }
             """).WithFallback(hasOurTransport ? Consensus.ThreadsConfig() : Config.Empty));
         Consensus.Get(_voter);
-    }
-
-    /// <summary>Akka tells only in its log why it has gated an address: the peer has shut down, or the association has failed.</summary>
-    private sealed class GateListener(TaskCompletionSource<string> gated) : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            if (((LogEvent)message).Message.ToString() is { } text && text.Contains("now gated", StringComparison.Ordinal))
-                gated.TrySetResult(text);
-        }
     }
 }

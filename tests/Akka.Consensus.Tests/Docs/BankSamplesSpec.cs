@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Fencing;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Tests.Telemetry;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;

@@ -1,4 +1,3 @@
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Hosting;
 using Manual;

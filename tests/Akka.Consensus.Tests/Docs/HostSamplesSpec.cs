@@ -2,7 +2,6 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.TestKit;
-using Akka.Consensus.Tests.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -11,25 +10,21 @@ using Xunit;
 namespace Akka.Consensus.Tests.Docs;
 
 /// <summary>The manual's application runs.</summary>
-public sealed class HostSamplesSpec
+public sealed class HostSamplesSpec : TestBed
 {
     [Fact(DisplayName = "Three of the manual's hosts should bootstrap a group, and grant a lock")]
     public async Task The_hosts_should_run()
     {
-        var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-        var port = FreePorts.Take(3);
-        var hosts = Enumerable.Range(0, 3).Select(i => Build(services => Samples.Configure(services, "127.0.0.1", port + i,
-            [.. Enumerable.Range(port, 3).Select(peer => $"127.0.0.1:{peer}")], $"shop-{i}", Path.Combine(folder, $"{i}")))).ToList();
+        var hosts = Enumerable.Range(0, 3).Select(i => Build(services => Samples.Configure(services, "127.0.0.1", FirstPort + i,
+            [.. Enumerable.Range(FirstPort, 3).Select(peer => $"127.0.0.1:{peer}")], $"shop-{i}", Path.Combine(Folder, $"{i}")))).ToList();
 
         foreach (var host in hosts)
-            await host.StartAsync();
+            await StartHostAsync(host);
 
         await Voting.EachVoterVotesAsync(hosts[0].System());
         await using (var held = await hosts[2].Services.GetRequiredService<IReplicatedLocks>().Get("a").AcquireAsync(Patience))
             Assert.True(held.Token.Value > 0);
         await Task.WhenAll(hosts.Select(host => host.StopAsync()));
-        hosts.ForEach(host => host.Dispose());
-        Directory.Delete(folder, recursive: true);
     }
 
     [Fact(DisplayName = "The manual's scheduled job should run as it is registered")]
@@ -73,12 +68,7 @@ public sealed class HostSamplesSpec
         Assert.True(config.HasPath("akka.coordination.lease.consensus.lease-class"));
     }
 
-    private static IHost Build(Action<IServiceCollection> configure)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
-        configure(builder.Services);
-        return builder.Build();
-    }
+    private static IHost Build(Action<IServiceCollection> configure) => TestHost.Build(builder => configure(builder.Services));
 
     private sealed class Reports : IReports
     {

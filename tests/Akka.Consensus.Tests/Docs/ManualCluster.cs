@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Manual;
 using Microsoft.EntityFrameworkCore;
@@ -10,43 +9,32 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
-using Xunit;
 
 namespace Akka.Consensus.Tests.Docs;
 
 /// <summary>Three nodes with the manual's transactions on its production setup: hardened, with TLS, a group key and PostgreSQL.</summary>
-public sealed class ManualCluster(Postgres.PostgresServer server) : IAsyncLifetime
+public sealed class ManualCluster(Postgres.PostgresServer server) : TestBed
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
     private readonly string _database = server.CreateDatabase();
-    private readonly int _port = FreePorts.Take(3);
     private NpgsqlDataSource _source = null!;
-
-    public IHost[] Hosts { get; private set; } = [];
 
     public object? Execute(string sql) => server.Execute(_database, sql);
 
     public ValueTask<NpgsqlConnection> ConnectAsync() => _source.OpenConnectionAsync();
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
         WriteCertificates();
         _source = NpgsqlDataSource.Create(server.ConnectionTo(_database));
         await using (var db = new Samples.ShopDb(new DbContextOptionsBuilder<Samples.ShopDb>().UseNpgsql(_source).Options))
             await db.Database.EnsureCreatedAsync();
-        Hosts = [.. Enumerable.Range(0, 3).Select(Build)];
-        await Task.WhenAll(Hosts.Select(host => host.StartAsync()));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(Build).Select(StartHostAsync));
     }
 
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
-        await Task.WhenAll(Hosts.Select(host => LocalGroup.AbortAsync(host.System())));
-        Array.ForEach(Hosts, host => host.Dispose());
+        await base.DisposeAsync();
         await _source.DisposeAsync();
-
-        // The shutdown of an aborted system continues in the background, and may write a session file to the former path.
-        _folder.MoveTo($"{_folder}-ended");
-        _folder.Delete(recursive: true);
     }
 
     private IHost Build(int node)
@@ -54,11 +42,11 @@ public sealed class ManualCluster(Postgres.PostgresServer server) : IAsyncLifeti
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         string[] settings =
         [
-            $"Name=shop-{node}", $"DataDirectory={_folder}/{node}",
-            $"Peers={string.Join(',', Enumerable.Range(_port, 3).Select(port => $"127.0.0.1:{port}"))}", "SessionTimeToLive=1m",
-            $"Tls:Certificate={_folder}/tls.crt", $"Tls:Key={_folder}/tls.key", $"Tls:Authority={_folder}/ca.crt",
+            $"Name=shop-{node}", $"DataDirectory={Folder}/{node}",
+            $"Peers={string.Join(',', Enumerable.Range(FirstPort, 3).Select(port => $"127.0.0.1:{port}"))}", "SessionTimeToLive=1m",
+            $"Tls:Certificate={Folder}/tls.crt", $"Tls:Key={Folder}/tls.key", $"Tls:Authority={Folder}/ca.crt",
             "GroupKey=the key of this test group", "OperatorSecret=the secret of this test group",
-            $"WitnessDirectory={_folder}/witness",
+            $"WitnessDirectory={Folder}/witness",
         ];
         var shown = DocsSpec.Page("docs/start/production.md").Split("```json")[1].Split("```")[0];
         builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(shown)));
@@ -75,8 +63,7 @@ public sealed class ManualCluster(Postgres.PostgresServer server) : IAsyncLifeti
             akka {
               loglevel = OFF
               stdout-loglevel = OFF
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port + node}} }
-              coordinated-shutdown.run-by-actor-system-terminate = off
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{FirstPort + node}} }
               consensus.transactions.snapshot-interval = 4
             }
             """, HoconAddMode.Prepend);
@@ -100,8 +87,8 @@ public sealed class ManualCluster(Postgres.PostgresServer server) : IAsyncLifeti
         request = new CertificateRequest("CN=shop", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
         using var certificate = request.Create(ca, ca.NotBefore, ca.NotAfter, [1]);
-        File.WriteAllText($"{_folder}/ca.crt", ca.ExportCertificatePem());
-        File.WriteAllText($"{_folder}/tls.crt", certificate.ExportCertificatePem());
-        File.WriteAllText($"{_folder}/tls.key", key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllText($"{Folder}/ca.crt", ca.ExportCertificatePem());
+        File.WriteAllText($"{Folder}/tls.crt", certificate.ExportCertificatePem());
+        File.WriteAllText($"{Folder}/tls.key", key.ExportPkcs8PrivateKeyPem());
     }
 }

@@ -1,6 +1,5 @@
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Manual;
 using Microsoft.Extensions.Hosting;
 using Xunit;

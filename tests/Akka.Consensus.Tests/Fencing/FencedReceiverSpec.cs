@@ -54,17 +54,14 @@ public sealed class FencedReceiverSpec() : Akka.TestKit.Xunit2.TestKit("akka.tes
     [Fact]
     public void Refusals_should_be_explained_in_one_warning()
     {
-        var (receiver, log, late) = (Receiver(), CreateTestProbe(), CreateTestProbe());
-        Sys.EventStream.Subscribe(log, typeof(Event.Warning));
+        var (receiver, log, late) = (Receiver(), new RecordedLog(Sys), CreateTestProbe());
 
         receiver.Tell(new Fenced(New, "new"));
         receiver.Tell(new Fenced(Old, "a"), late);
         receiver.Tell(new Fenced(Old, "b"), late);
         late.ReceiveN(2);
-        log.Ref.Tell("end");
 
-        Assert.Matches("another group.*restart the process", log.ExpectMsg<Event.Warning>().Message.ToString());
-        log.ExpectMsg("end");
+        Assert.Matches("another group.*restart the process", Assert.Single(log.Warnings));
     }
 
     [Fact(DisplayName = "A refusal should not be answered, or two receivers would reply to each other forever")]

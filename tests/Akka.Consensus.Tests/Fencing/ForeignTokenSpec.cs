@@ -2,7 +2,6 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.TestKit;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;

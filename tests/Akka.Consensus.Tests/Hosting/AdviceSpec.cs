@@ -10,27 +10,14 @@ using Akka.Consensus.Serialization;
 using Akka.Hosting;
 using Manual;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>What the log, the health check and the status tell an application that has only <c>WithConsensus</c>.</summary>
-public sealed class AdviceSpec : IAsyncLifetime
+public sealed class AdviceSpec : TestBed
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
-    private readonly int _seed = FreePorts.Take(3);
-    private readonly List<LoggedHost> _hosts = [];
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAsync(host.System)));
-        foreach (var host in _hosts)
-            await host.DisposeAsync();
-        _folder.Delete(recursive: true);
-    }
-
     [Theory]
     [Trait("Tier", "gate")]
     [InlineData(false, false, "expected while Akka.Consensus is being removed")]
@@ -43,15 +30,15 @@ public sealed class AdviceSpec : IAsyncLifetime
         var last = await StartAsync(Voter("a", "b"), Patient);
         var leaving = await StartAsync(Voter("b", "a"), Patient);
         await StartAsync(hasLibrary ? new ConsensusOptions() : null);
-        await UntilAsync(() => Cluster.Cluster.Get(last.System).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 3);
-        await Voting.EachVoterVotesAsync(last.System);
+        await UntilAsync(() => Cluster.Cluster.Get(last.System()).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 3);
+        await Voting.EachVoterVotesAsync(last.System());
         await last.UntilQuorumIsSeenAsync();
 
         await (crashes
-            ? LocalGroup.AbortAsync(leaving.System)
-            : CoordinatedShutdown.Get(leaving.System).Run(CoordinatedShutdown.ClrExitReason.Instance));
+            ? LocalGroup.AbortAsync(leaving.System())
+            : CoordinatedShutdown.Get(leaving.System()).Run(CoordinatedShutdown.ClrExitReason.Instance));
 
-        await UntilAsync(() => Lines(last, "The quorum is lost").Count > 0, () => string.Join('\n', last.Warnings));
+        await UntilAsync(() => Lines(last, "The quorum is lost").Count > 0, () => string.Join('\n', last.Problems()));
         Assert.Contains(advice, Lines(last, "The quorum is lost")[^1], StringComparison.Ordinal);
         Assert.Matches("^No quorum(?!.*tolerate)", await CheckAsync(last));
     }
@@ -62,20 +49,20 @@ public sealed class AdviceSpec : IAsyncLifetime
     {
         var last = await StartAsync(Voter("a", "b"));
         var leaving = await StartAsync(Voter("b", "a"), "akka.coordinated-shutdown.phases.before-service-unbind.timeout = 1h");
-        var (cluster, peers) = (Cluster.Cluster.Get(leaving.System), Consensus.Get(last.System).Peers);
-        await Voting.EachVoterVotesAsync(last.System);
+        var (cluster, peers) = (Cluster.Cluster.Get(leaving.System()), Consensus.Get(last.System()).Peers);
+        await Voting.EachVoterVotesAsync(last.System());
         await UntilAsync(() => peers.IsUp(new("b")));
-        CoordinatedShutdown.Get(leaving.System).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "announce-nothing", async () =>
+        CoordinatedShutdown.Get(leaving.System()).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "announce-nothing", async () =>
         {
-            await leaving.System.WhenTerminated;
+            await leaving.System().WhenTerminated;
             return Done.Instance;
         });
 
         cluster.Leave(cluster.SelfAddress);
         await UntilAsync(() => !peers.IsUp(new("b")));
-        await LocalGroup.AbortAsync(leaving.System);
+        await LocalGroup.AbortAsync(leaving.System());
 
-        await UntilAsync(() => last.Infos.Contains("The voter b has shut down.") || Lines(last, "b is unreachable").Count > 0);
+        await UntilAsync(() => last.Log().Infos.Contains("The voter b has shut down.") || Lines(last, "b is unreachable").Count > 0);
         Assert.Empty(Lines(last, "b is unreachable"));
     }
 
@@ -97,24 +84,22 @@ public sealed class AdviceSpec : IAsyncLifetime
             akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [], retry-interval = 200ms }
             akka.persistence.journal.plugin = akka.persistence.journal.sql
             akka.persistence.journal.sql {
-              provider-name = SQLite.MS, connection-string = {{Quoted($"Data Source={_folder}/events.db;Pooling=false")}}
+              provider-name = SQLite.MS, connection-string = {{Quoted($"Data Source={Folder}/events.db;Pooling=false")}}
               replay-filter.mode = {{mode}}
             }
             """);
-        await UntilAsync(() => Cluster.Cluster.Get(host.System).SelfMember.Status == Cluster.MemberStatus.Up);
-        var sharding = ClusterSharding.Get(host.System);
+        await UntilAsync(() => Cluster.Cluster.Get(host.System()).SelfMember.Status == Cluster.MemberStatus.Up);
+        var sharding = ClusterSharding.Get(host.System());
         Assert.Empty(Lines(host, Remedy));
 
         var region = await sharding.StartAsync("account", id => Props.Create<Samples.Account>(id), sharding.Settings,
             HashCodeMessageExtractor.Create(1, message => message as string));
 
         await UntilAsync(() => Lines(host, Remedy).Count == warnings);
-        Assert.Empty(ParticipantProblems.Of(host.System).Degrading);
+        Assert.Empty(ParticipantProblems.Of(host.System()).Degrading);
 
         await region.Ask<long>("ada", Patience);
-        host.System.EventStream.Publish(new Event.Warning("test", typeof(AdviceSpec), "end"));
-        await UntilAsync(() => host.Warnings.Contains("end"));
-        Assert.Equal((warnings, warnings), (Lines(host, Remedy).Count, ParticipantProblems.Of(host.System).Degrading.Count()));
+        Assert.Equal((warnings, warnings), (Lines(host, Remedy).Count, ParticipantProblems.Of(host.System()).Degrading.Count()));
     }
 
     [Theory]
@@ -123,10 +108,10 @@ public sealed class AdviceSpec : IAsyncLifetime
     public async Task A_voter_should_warn_of_a_forged_participant_but_of_a_stranger_only_after_its_join(bool hasJoined, string reported)
     {
         var voter = await StartAsync(Voter("a"), hasJoined ? "" : "akka.cluster.seed-nodes = []");
-        var stranger = (ExtendedActorSystem)(await StartAsync(new ConsensusOptions(), "akka.cluster.seed-nodes = []")).System;
-        await Voting.EachVoterVotesAsync(voter.System);
-        await UntilAsync(() => Consensus.Get(voter.System).Peers.Members.Any() == hasJoined);
-        var address = Cluster.Cluster.Get(voter.System).SelfAddress;
+        var stranger = (ExtendedActorSystem)(await StartAsync(new ConsensusOptions(), "akka.cluster.seed-nodes = []")).System();
+        await Voting.EachVoterVotesAsync(voter.System());
+        await UntilAsync(() => Consensus.Get(voter.System()).Peers.Members.Any() == hasJoined);
+        var address = Cluster.Cluster.Get(voter.System()).SelfAddress;
         var coordinator = stranger.Provider.ResolveActorRef(address + RolePaths.PathOf("default", Role.Coordinator));
         var (entity, forged) = ("entity:account/ada", $"{address}/user/bank");
         var transaction = new Transaction(new TransactionId("x"), 1, CommitProtocol.TwoPhase, new("a"), [entity, forged], [], Serial: 1);
@@ -144,10 +129,10 @@ public sealed class AdviceSpec : IAsyncLifetime
     public async Task The_status_should_name_the_voters_that_may_bootstrap_and_stay_healthy()
     {
         foreach (var name in (string[])["a", "b"])
-            await StartAsync(new ConsensusOptions { Name = name, Voters = 2, DataDirectory = $"{_folder}/{name}" });
-        await UntilAsync(() => _hosts.TrueForAll(host => Consensus.Get(host.System).Peers.Identity.Membership.IsKnown));
-        await Voting.EachVoterVotesAsync(_hosts[0].System);
-        var locks = ReplicatedLocks.Get((await StartAsync(new ConsensusOptions())).System);
+            await StartAsync(new ConsensusOptions { Name = name, Voters = 2, DataDirectory = $"{Folder}/{name}" });
+        await UntilAsync(() => Hosts.All(host => Consensus.Get(host.System()).Peers.Identity.Membership.IsKnown));
+        await Voting.EachVoterVotesAsync(Hosts[0].System());
+        var locks = ReplicatedLocks.Get((await StartAsync(new ConsensusOptions())).System());
         await locks.ListAsync(timeout: Patience);
 
         await UntilAsync(async () => (await new ConsensusInspector(locks).GetSummaryAsync()).Value is { IsHealthy: true } summary
@@ -166,12 +151,12 @@ public sealed class AdviceSpec : IAsyncLifetime
         Assert.Equal(isAllowed, ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig())).Limits.MayBootstrap);
     }
 
-    private static List<string> Lines(LoggedHost host, string text) =>
-        [.. host.Warnings.Where(line => line.Contains(text, StringComparison.Ordinal))];
+    private static List<string> Lines(IHost host, string text) =>
+        [.. host.Problems().Where(line => line.Contains(text, StringComparison.Ordinal))];
 
-    private static async Task<string?> CheckAsync(LoggedHost host)
+    private static async Task<string?> CheckAsync(IHost host)
     {
-        var context = new AkkaHealthCheckContext(host.System)
+        var context = new AkkaHealthCheckContext(host.System())
         {
             Registration = new HealthCheckRegistration(QuorumHealthCheck.Name, _ => null!, HealthStatus.Unhealthy, []),
         };
@@ -179,15 +164,11 @@ public sealed class AdviceSpec : IAsyncLifetime
     }
 
     private ConsensusOptions Voter(params string[] members) =>
-        new() { NodeId = members[0], Members = [.. members.Order(StringComparer.Ordinal)], DataDirectory = $"{_folder}/{members[0]}" };
+        new() { NodeId = members[0], Members = [.. members.Order(StringComparer.Ordinal)], DataDirectory = $"{Folder}/{members[0]}" };
 
     /// <summary>Without options, the host runs plain Akka.</summary>
-    private async Task<LoggedHost> StartAsync(ConsensusOptions? options, string hocon = "")
-    {
-        _hosts.Add(await LoggedHost.StartAsync(_seed + _hosts.Count, _seed, akka => (options is null ? akka : akka.WithConsensus(options))
+    private Task<IHost> StartAsync(ConsensusOptions? options, string hocon = "") =>
+        StartMemberAsync(akka => (options is null ? akka : akka.WithConsensus(options))
             .AddHocon($"akka.cluster {{ {TestCluster.Swift} }}\n{hocon}", HoconAddMode.Prepend)
-            .AddHocon("akka.coordinated-shutdown.run-by-actor-system-terminate = off", HoconAddMode.Prepend)
-            .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append)));
-        return _hosts[^1];
-    }
+            .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append), place: Hosts.Count);
 }

@@ -15,28 +15,21 @@ using Xunit;
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>What adding the library changes in an application that has Akka's defaults.</summary>
-public sealed class GuestSpec : IDisposable
+public sealed class GuestSpec : TestBed
 {
     private const string Transport = "akka.remote.dot-netty.tcp.transport-class";
     private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     [Fact(DisplayName = "A voter should change no setting of its ActorSystem but its roles and the termination hook")]
     public async Task A_voter_should_change_only_the_listed_settings()
     {
-        var port = FreePorts.Take(1);
-        Dictionary<string, string> without, with;
-        await using (var plain = await LoggedHost.StartAsync(port, port, _ => { }))
-            without = Flatten(plain.System.Settings.Config.Root, "").ToDictionary();
-        await using (var voter = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1")))
-        {
-            await (await ReplicatedLocks.Get(voter.System).Get("any").AcquireAsync(Patience)).DisposeAsync();
-            with = Flatten(voter.System.Settings.Config.Root, "").ToDictionary();
-            Assert.Empty(voter.Warnings);
-        }
+        var plain = await StartMemberAsync(_ => { });
+        var without = Flatten(plain.System().Settings.Config.Root, "").ToDictionary();
+        await plain.StopAsync();
+        var voter = await StartMemberAsync(akka => Vote(akka, "node-1"));
+        await (await ReplicatedLocks.Get(voter.System()).Get("any").AcquireAsync(Patience)).DisposeAsync();
+        var with = Flatten(voter.System().Settings.Config.Root, "").ToDictionary();
+        Assert.Empty(voter.Problems());
 
         Assert.Equal(["akka.cluster.roles", Hook], without.Keys.Where(key => without[key] != with[key]).Order(StringComparer.Ordinal));
         Assert.Equal("off", with[Hook]);
@@ -75,12 +68,10 @@ public sealed class GuestSpec : IDisposable
     [Fact(DisplayName = "A service with locks that would be stopped after Akka should be named in a warning")]
     public async Task A_service_that_outlives_its_locks_should_be_named()
     {
-        var port = FreePorts.Take(1);
-
-        await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1"),
+        var host = await StartMemberAsync(akka => Vote(akka, "node-1"),
             before: services => services.AddHostedService<EarlyService>());
 
-        await UntilAsync(() => host.Warnings.Any(w => w.Contains("EarlyService stops after", StringComparison.Ordinal)));
+        await UntilAsync(() => host.Problems().Any(w => w.Contains("EarlyService stops after", StringComparison.Ordinal)));
     }
 
     [Theory(DisplayName = "A voter without passive connections should answer an outside client with either setting, and warn")]
@@ -89,22 +80,20 @@ public sealed class GuestSpec : IDisposable
     public async Task A_voter_without_passive_connections_should_answer_its_clients(string atTheClient)
     {
         const string Setting = "akka.remote.use-passive-connections = off";
-        var port = FreePorts.Take(1);
-        await using var host =
-            await LoggedHost.StartAsync(port, port, akka => Vote(akka.AddHocon(Setting, HoconAddMode.Prepend), "node-1"));
+        var host = await StartMemberAsync(akka => Vote(akka.AddHocon(Setting, HoconAddMode.Prepend), "node-1"));
         using var client = ActorSystem.Create("client", $$"""
             akka {
               loglevel = OFF
               actor.provider = remote
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-              consensus.client.contact-points = ["akka.tcp://shop@127.0.0.1:{{port}}"]
+              consensus.client.contact-points = ["{{ShopAt(0)}}"]
               remote.use-passive-connections = {{atTheClient}}
             }
             """);
 
         await Voting.EachVoterVotesAsync(client);
 
-        await UntilAsync(() => host.Warnings.Any(w => w.Contains("use-passive-connections is off", StringComparison.Ordinal)));
+        await UntilAsync(() => host.Problems().Any(w => w.Contains("use-passive-connections is off", StringComparison.Ordinal)));
         if (atTheClient == "off")
             return;
 
@@ -119,40 +108,41 @@ public sealed class GuestSpec : IDisposable
     [Fact(DisplayName = "A message that reaches no role should not count among the application's dead letters")]
     public async Task A_lost_message_should_be_no_dead_letter()
     {
-        var (port, absent) = (FreePorts.Take(1), FreePorts.Take(1));
-        await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1", "node-2", "node-3"));
+        var letters = new Recorder<AllDeadLetters>();
+        var host = await StartMemberAsync(
+            akka => Vote(akka.WithActors((system, _) => letters.Listen(system)), "node-1", "node-2", "node-3"));
 
-        Consensus.Get(host.System).Peers.Add(new Core.NodeId("node-2"), Address.Parse($"akka.tcp://shop@127.0.0.1:{absent}"));
+        Consensus.Get(host.System()).Peers.Add(new Core.NodeId("node-2"), Address.Parse(ShopAt(1)));
 
-        await UntilAsync(() => host.DeadLetters.Any(letter => letter.Message is Packet));
-        Assert.All(host.DeadLetters.Where(letter => letter.Message is Packet), letter => Assert.IsType<SuppressedDeadLetter>(letter));
+        await UntilAsync(() => letters.Any(letter => letter.Message is Packet));
+        Assert.All(letters.Where(letter => letter.Message is Packet), letter => Assert.IsType<SuppressedDeadLetter>(letter));
     }
 
     [Fact(DisplayName = "A voter should not connect for each message to an address that Akka has quarantined, until a node is back there")]
     public async Task A_voter_should_leave_a_quarantined_address_alone()
     {
-        var (port, absent, other) = (FreePorts.Take(1), FreePorts.Take(1), new Core.NodeId("node-2"));
-        await using var host = await LoggedHost.StartAsync(port, port,
+        var other = new Core.NodeId("node-2");
+        var host = await StartMemberAsync(
             akka => Vote(akka.AddHocon("akka.remote.retry-gate-closed-for = 1h", HoconAddMode.Prepend), "node-1", "node-2", "node-3"));
-        var (peers, address) = (Consensus.Get(host.System).Peers, Address.Parse($"akka.tcp://shop@127.0.0.1:{absent}"));
-        ((Remote.IRemoteActorRefProvider)((ExtendedActorSystem)host.System).Provider).Quarantine(address, uid: 1);
+        var (peers, address) = (Consensus.Get(host.System()).Peers, Address.Parse(ShopAt(1)));
+        ((Remote.IRemoteActorRefProvider)((ExtendedActorSystem)host.System()).Provider).Quarantine(address, uid: 1);
 
         peers.Add(other, address);
 
         await UntilAsync(() => peers.Find(other, Core.Role.Proposer).IsNobody());
-        await using var returned = await LoggedHost.StartAsync(absent, port, _ => { });
+        await StartMemberAsync(_ => { }, place: 1);
         await UntilAsync(() => !peers.Find(other, Core.Role.Proposer).IsNobody());
     }
 
     [Fact(DisplayName = "A voter should stop sending before Akka.Remote stops, which would log an error for each message")]
     public async Task A_voter_should_fall_silent_before_remoting_stops()
     {
-        var (port, nowhere) = (FreePorts.Take(1), Address.Parse($"akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)}"));
-        await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1", "node-2", "node-3"));
-        var peers = Consensus.Get(host.System).Peers;
+        var nowhere = Address.Parse(ShopAt(1));
+        var host = await StartMemberAsync(akka => Vote(akka, "node-1", "node-2", "node-3"));
+        var peers = Consensus.Get(host.System()).Peers;
         Assert.False(peers.Routes.At(nowhere, Core.Role.Proposer).IsNobody());
 
-        await CoordinatedShutdown.Get(host.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await CoordinatedShutdown.Get(host.System()).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
         Assert.True(peers.Routes.At(nowhere, Core.Role.Proposer).IsNobody());
     }
@@ -162,21 +152,18 @@ public sealed class GuestSpec : IDisposable
     [InlineData(true)]
     public async Task A_member_should_be_warned_of_the_default_downing(bool hasOurDowning)
     {
-        var port = FreePorts.Take(1);
-        await using var host = await LoggedHost.StartAsync(port, port,
-            akka => (hasOurDowning ? akka.WithConsensusDowning() : akka).WithConsensus());
-        var cluster = Cluster.Cluster.Get(host.System);
+        var host = await StartMemberAsync(akka => (hasOurDowning ? akka.WithConsensusDowning() : akka).WithConsensus());
+        var cluster = Cluster.Cluster.Get(host.System());
         await UntilAsync(() => cluster.SelfMember.Status == Cluster.MemberStatus.Up);
 
-        // The guardian had the event before this message, and the recorder gets the log's lines in order.
-        await host.System.ActorSelection("/system/consensus").ResolveOne(Patience);
-        host.System.EventStream.Publish(new Warning("test", typeof(GuestSpec), "end"));
-        await UntilAsync(() => host.Warnings.Contains("end") && (hasOurDowning || host.Warnings.Count() > 1));
+        // The guardian had the event before this message.
+        await host.System().ActorSelection("/system/consensus").ResolveOne(Patience);
+        await UntilAsync(() => hasOurDowning || host.Problems().Any());
 
-        Assert.Equal(hasOurDowning ? 0 : 1, host.Warnings.Count(w => w.Contains("WithConsensusClustering", StringComparison.Ordinal)));
-        Assert.Equal(!hasOurDowning, host.Warnings.Any(w => w.Contains("in a separate rolling restart", StringComparison.Ordinal)));
+        Assert.Equal(hasOurDowning ? 0 : 1, host.Problems().Count(w => w.Contains("WithConsensusClustering", StringComparison.Ordinal)));
+        Assert.Equal(!hasOurDowning, host.Problems().Any(w => w.Contains("in a separate rolling restart", StringComparison.Ordinal)));
         Assert.Equal(hasOurDowning ? "lease-majority" : "keep-majority",
-            host.System.Settings.Config.GetString("akka.cluster.split-brain-resolver.active-strategy"));
+            host.System().Settings.Config.GetString("akka.cluster.split-brain-resolver.active-strategy"));
     }
 
     internal static IEnumerable<KeyValuePair<string, string>> Flatten(HoconValue value, string path) => value.IsObject()
@@ -184,7 +171,7 @@ public sealed class GuestSpec : IDisposable
         : [new(path, value.IsString() ? value.GetString() : value.ToString())];
 
     private void Vote(AkkaConfigurationBuilder akka, params string[] members) =>
-        akka.WithConsensus(new ConsensusOptions { NodeId = members[0], Members = members, DataDirectory = _folder })
+        akka.WithConsensus(new ConsensusOptions { NodeId = members[0], Members = members, DataDirectory = Folder })
             .AddHocon("akka.consensus.client.session-ttl = 1m", HoconAddMode.Prepend);
 
     private sealed class EarlyService(IReplicatedLocks locks) : BackgroundService

@@ -10,27 +10,16 @@ using Akka.Consensus.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
-using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>Actor references, paths and addresses in the types of <c>WithJsonSerializer</c>, under hardening.</summary>
-public sealed partial class JsonReferencesSpec : IAsyncLifetime
+public sealed partial class JsonReferencesSpec : TestBed
 {
     private const int Id = 7001;
 
-    private readonly List<IHost> _hosts = [];
-
     public interface IData;
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        await Task.WhenAll(_hosts.Select(host => host.StopAsync()));
-        _hosts.ForEach(host => host.Dispose());
-    }
 
     [Theory]
     [InlineData(false)]
@@ -136,8 +125,7 @@ public sealed partial class JsonReferencesSpec : IAsyncLifetime
             akka.WithRemoting("127.0.0.1", 0).WithJsonSerializer<IData>(Id, options).WithHardenedSerialization();
             more?.Invoke(akka);
         });
-        _hosts.Add(host);
-        await host.StartAsync();
+        await StartHostAsync(host);
         return (ExtendedActorSystem)host.System();
     }
 

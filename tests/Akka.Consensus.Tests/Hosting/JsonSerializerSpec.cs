@@ -13,7 +13,7 @@ namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary><c>WithJsonSerializer</c>.</summary>
 [Trait("Tier", "gate")]
-public sealed class JsonSerializerSpec
+public sealed class JsonSerializerSpec : TestBed
 {
     public interface IData;
 
@@ -110,14 +110,10 @@ public sealed class JsonSerializerSpec
     [InlineData(-41, 0)]
     public async Task An_id_that_Akka_reserves_for_later_should_work_with_a_warning(int identifier, int warnings)
     {
-        var port = FreePorts.Take(1);
-        await using var host = await LoggedHost.StartAsync(port, port, akka => akka.WithJsonSerializer<IData>(identifier));
+        var host = await StartMemberAsync(akka => akka.WithJsonSerializer<IData>(identifier));
 
-        host.System.EventStream.Publish(new Event.Info(nameof(JsonSerializerSpec), GetType(), "started"));
-        await UntilAsync(() => host.Infos.Contains("started"));
-
-        Assert.Equal(warnings, host.Warnings.Count(line => line.Contains($"serializer id {identifier} ", StringComparison.Ordinal)));
-        Assert.Equal(identifier, Operations.Write((ExtendedActorSystem)host.System, new Card(7)).Serializer);
+        Assert.Equal(warnings, host.Problems().Count(line => line.Contains($"serializer id {identifier} ", StringComparison.Ordinal)));
+        Assert.Equal(identifier, Operations.Write((ExtendedActorSystem)host.System(), new Card(7)).Serializer);
     }
 
     [Fact]

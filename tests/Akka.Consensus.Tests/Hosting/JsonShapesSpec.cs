@@ -16,7 +16,7 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>Values that System.Text.Json does not read back as they were written.</summary>
-public sealed class JsonShapesSpec : IAsyncLifetime
+public sealed class JsonShapesSpec : TestBed
 {
     private static readonly (IData Value, string Reason)[] Altered =
     [
@@ -45,14 +45,6 @@ public sealed class JsonShapesSpec : IAsyncLifetime
     private IActorRef _entity = null!;
 
     public interface IData;
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        using var host = _host;
-        await (host?.StopAsync() ?? Task.CompletedTask);
-    }
 
     [Fact]
     public async Task A_transaction_should_refuse_an_altered_operation()
@@ -121,12 +113,9 @@ public sealed class JsonShapesSpec : IAsyncLifetime
     [Fact]
     public async Task The_start_should_name_the_types_that_cannot_work_and_no_others()
     {
-        var port = FreePorts.Take(1);
-        await using var host = await LoggedHost.StartAsync(port, port, akka => akka.WithJsonSerializer<IData>(7001));
-        host.System.EventStream.Publish(new Event.Info(nameof(JsonShapesSpec), GetType(), "started"));
-        await UntilAsync(() => host.Infos.Contains("started"));
+        var host = await StartMemberAsync(akka => akka.WithJsonSerializer<IData>(7001));
 
-        var named = GetType().GetNestedTypes().Where(type => host.Warnings.Any(w => w.StartsWith($"{type} ", StringComparison.Ordinal)));
+        var named = GetType().GetNestedTypes().Where(type => host.Problems().Any(w => w.StartsWith($"{type} ", StringComparison.Ordinal)));
 
         Assert.Equal("Annotate Box`1 Misnamed Move Nest Undo Weigh WithField WithHiddenSetter WithoutSetter",
             string.Join(' ', named.Select(type => type.Name).Order(StringComparer.Ordinal)));
@@ -151,7 +140,7 @@ public sealed class JsonShapesSpec : IAsyncLifetime
     private async Task StartAsync(Func<AkkaConfigurationBuilder, AkkaConfigurationBuilder>? serializer = null)
     {
         _host = TestHost.Create(akka => (serializer?.Invoke(akka) ?? akka.WithJsonSerializer<IData>(7001)).WithConsensusForDevelopment());
-        await _host.StartAsync();
+        await StartHostAsync(_host);
         _entity = _host.System().ActorOf(Props.Create<Counter>());
     }
 

@@ -6,37 +6,30 @@ using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Locks;
 using Akka.Hosting;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>Nodes with names, and a second group among their peers.</summary>
 [Trait("Tier", "gate")]
-public sealed class OtherGroupSpec : IAsyncLifetime
+public sealed class OtherGroupSpec : TestBed
 {
     private const int Voters = 3;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-    private readonly int _firstPort = FreePorts.Take(Voters + 1);
-    private readonly Dictionary<int, LoggedHost> _hosts = [];
+    private readonly Dictionary<int, IHost> _hosts = [];
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
         for (var pod = 0; pod < Voters; pod++)
             await StartAsync(pod, $"pod-{pod}");
-        await Voting.EachVoterVotesAsync(_hosts[0].System);
-    }
-
-    public async Task DisposeAsync()
-    {
-        await StopAsync([.. _hosts.Keys]);
-        Directory.Delete(_folder, recursive: true);
+        await Voting.EachVoterVotesAsync(_hosts[0].System());
     }
 
     [Fact]
     public async Task A_restored_group_should_stop_the_old_one_only_when_it_takes_the_place_of_a_member()
     {
-        var backup = await BackupReader.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
+        var backup = await BackupReader.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System()), Patience), _ => { }, default);
         await StopAsync(0);
         await using (var offline = new OfflineNode(TestHost.ConfigurationOf(akka => Configure(akka, "pod-0", "restored"))))
             await offline.RestoreAsync(backup, epoch: 1);
@@ -48,8 +41,8 @@ public sealed class OtherGroupSpec : IAsyncLifetime
         Assert.Contains(trial.ForeignMembers, member => member.StartsWith("pod-", StringComparison.Ordinal));
         Assert.Contains(production.ForeignMembers[0], Diagnosis.Of(production, hasQuorum: true, null).Problems[0],
             StringComparison.Ordinal);
-        await (await ReplicatedLocks.Get(_hosts[1].System).Get("a").AcquireAsync(Patience)).DisposeAsync();
-        Assert.False(Consensus.Get(_hosts[1].System).Failed.IsCompleted);
+        await (await ReplicatedLocks.Get(_hosts[1].System()).Get("a").AcquireAsync(Patience)).DisposeAsync();
+        Assert.False(Consensus.Get(_hosts[1].System()).Failed.IsCompleted);
 
         await StopAsync(Voters);
         await StartAsync(0, "pod-0", "restored");
@@ -65,26 +58,26 @@ public sealed class OtherGroupSpec : IAsyncLifetime
     public async Task A_restored_node_in_the_place_of_a_learner_should_not_stop_a_working_group()
     {
         await StartAsync(Voters, "pod-3");
-        var production = Enumerable.Range(0, Voters).Select(place => Consensus.Get(_hosts[place].System)).ToList();
-        var learner = Consensus.Get(_hosts[Voters].System).Settings.NodeId;
+        var production = Enumerable.Range(0, Voters).Select(place => Consensus.Get(_hosts[place].System())).ToList();
+        var learner = Consensus.Get(_hosts[Voters].System()).Settings.NodeId;
         await UntilAsync(() => production.TrueForAll(node => node.Peers.Identity.Knows(learner)));
         await RestoreInPlaceOfAsync(Voters, isDrill: false);
 
         await UntilAsync(() => production.TrueForAll(node => node.Peers.Identity.Foreign.Recent.Count > 0));
 
         Assert.DoesNotContain(production, node => node.Failed.IsCompleted);
-        await Voting.EachVoterVotesAsync(_hosts[0].System);
+        await Voting.EachVoterVotesAsync(_hosts[0].System());
     }
 
     [Fact]
     public async Task A_drill_in_the_place_of_a_voter_should_stop_nobody_and_add_nobody()
     {
         await RestoreInPlaceOfAsync(2, isDrill: true);
-        var (production, drill) = (Consensus.Get(_hosts[0].System), Consensus.Get(_hosts[2].System));
-        await (await ReplicatedLocks.Get(_hosts[2].System).Get("a").AcquireAsync(Patience)).DisposeAsync();
+        var (production, drill) = (Consensus.Get(_hosts[0].System()), Consensus.Get(_hosts[2].System()));
+        await (await ReplicatedLocks.Get(_hosts[2].System()).Get("a").AcquireAsync(Patience)).DisposeAsync();
 
         await StartAsync(Voters, "pod-3");
-        var newcomer = Consensus.Get(_hosts[Voters].System);
+        var newcomer = Consensus.Get(_hosts[Voters].System());
         await UntilAsync(() => newcomer.Peers.Identity.Membership.IsKnown || production.Failed.IsCompleted);
 
         Assert.False(production.Failed.IsCompleted);
@@ -102,10 +95,10 @@ public sealed class OtherGroupSpec : IAsyncLifetime
 
         await StartAsync(Voters, "pod-2");
 
-        var (production, trial) = (Consensus.Get(_hosts[0].System), Consensus.Get(_hosts[Voters].System));
-        await UntilAsync(() => production.Peers.Find(trial.Settings.NodeId)?.Port == _firstPort + Voters);
+        var (production, trial) = (Consensus.Get(_hosts[0].System()), Consensus.Get(_hosts[Voters].System()));
+        await UntilAsync(() => production.Peers.Find(trial.Settings.NodeId)?.Port == FirstPort + Voters);
         await UntilAsync(() => production.Peers.Identity.Foreign.Recent.Count > 0);
-        await (await ReplicatedLocks.Get(_hosts[0].System).Get("a").AcquireAsync(Patience)).DisposeAsync();
+        await (await ReplicatedLocks.Get(_hosts[0].System()).Get("a").AcquireAsync(Patience)).DisposeAsync();
         Assert.False(production.Failed.IsCompleted);
     }
 
@@ -113,18 +106,18 @@ public sealed class OtherGroupSpec : IAsyncLifetime
     public async Task A_group_with_more_nodes_than_voters_should_warn_unless_its_bootstrap_nodes_are_named()
     {
         const string Advice = "(--bootstrap-nodes) to pod-0,pod-1,pod-2";
-        Assert.DoesNotContain(_hosts[0].Warnings, warning => warning.Contains(Advice, StringComparison.Ordinal));
+        Assert.DoesNotContain(_hosts[0].Problems(), warning => warning.Contains(Advice, StringComparison.Ordinal));
 
         await StartAsync(Voters, "pod-3", bootstrapNodes: ["pod-0", "pod-1", "pod-2"]);
 
-        await UntilAsync(() => _hosts[0].Warnings.Any(warning => warning.Contains(Advice, StringComparison.Ordinal)));
-        await UntilAsync(() => Consensus.Get(_hosts[Voters].System).Peers.OwnLearner is not null);
-        Assert.DoesNotContain(_hosts[Voters].Warnings, warning => warning.Contains(Advice, StringComparison.Ordinal));
+        await UntilAsync(() => _hosts[0].Problems().Any(warning => warning.Contains(Advice, StringComparison.Ordinal)));
+        await UntilAsync(() => Consensus.Get(_hosts[Voters].System()).Peers.OwnLearner is not null);
+        Assert.DoesNotContain(_hosts[Voters].Problems(), warning => warning.Contains(Advice, StringComparison.Ordinal));
     }
 
     private async Task RestoreInPlaceOfAsync(int place, bool isDrill)
     {
-        var backup = await BackupReader.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
+        var backup = await BackupReader.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System()), Patience), _ => { }, default);
         await StopAsync(place);
         await using (var offline = new OfflineNode(TestHost.ConfigurationOf(akka => Configure(akka, $"pod-{place}", "restored"))))
             await offline.RestoreAsync(backup, epoch: 1, isDrill);
@@ -135,37 +128,33 @@ public sealed class OtherGroupSpec : IAsyncLifetime
     {
         foreach (var pod in new[] { 1, 2 })
         {
-            Assert.Contains(SupersededMark.PathIn(Path.Combine(_folder, $"pod-{pod}")),
-                await Consensus.Get(_hosts[pod].System).Failed.WaitAsync(Patience), StringComparison.Ordinal);
+            Assert.Contains(SupersededMark.PathIn(Path.Combine(Folder, $"pod-{pod}")),
+                await Consensus.Get(_hosts[pod].System()).Failed.WaitAsync(Patience), StringComparison.Ordinal);
         }
     }
 
     private async Task<GroupStatus> UntilForeignAsync(int place)
     {
-        var locks = ReplicatedLocks.Get(_hosts[place].System);
+        var locks = ReplicatedLocks.Get(_hosts[place].System());
         GroupStatus? status = null;
         await UntilAsync(async () => (status = await locks.GetStatusAsync(Patience)).ForeignMembers.Count > 0);
         return status!;
     }
 
     private async Task StartAsync(int place, string name, string? folder = null, int seed = 0, string[]? bootstrapNodes = null) =>
-        _hosts[place] = await LoggedHost.StartAsync(_firstPort + place, _firstPort + seed, akka => Configure(akka
-            .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend), name, folder ?? name, bootstrapNodes));
+        _hosts[place] = await StartMemberAsync(akka => Configure(akka
+            .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend), name, folder ?? name, bootstrapNodes),
+            place, seed);
 
-    private async Task StopAsync(params int[] places)
-    {
-        await Task.WhenAll(places.Select(place => _hosts[place].DisposeAsync().AsTask()));
-        foreach (var place in places)
-            _hosts.Remove(place);
-    }
+    private Task StopAsync(params int[] places) => Task.WhenAll(places.Select(place => _hosts[place].StopAsync()));
 
     private void Configure(AkkaConfigurationBuilder akka, string name, string folder, string[]? bootstrapNodes = null) =>
         akka.WithConsensus(options =>
         {
             options.Name = name;
             options.BootstrapNodes = bootstrapNodes;
-            options.Peers = [.. Enumerable.Range(_firstPort, Voters).Select(port => $"127.0.0.1:{port}")];
-            options.DataDirectory = Path.Combine(_folder, folder);
+            options.Peers = [.. Enumerable.Range(FirstPort, Voters).Select(port => $"127.0.0.1:{port}")];
+            options.DataDirectory = Path.Combine(Folder, folder);
             options.GroupKey = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
         });
 }

@@ -1,9 +1,5 @@
-using Akka.Actor;
-using Akka.Cluster.Hosting;
 using Akka.Consensus.Hosting;
 using Akka.Event;
-using Akka.Hosting;
-using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -11,21 +7,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>Three applications that embed the voters.</summary>
-public sealed class SafeStopSpec : IAsyncLifetime
+public sealed class SafeStopSpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-    private readonly int _firstPort = FreePorts.Take(3);
-    private readonly List<IHost> _hosts = [];
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        await Task.WhenAll(_hosts.Select(host => host.System().Terminate()));
-        _hosts.ForEach(host => host.Dispose());
-        Directory.Delete(_folder, recursive: true);
-    }
-
     [Fact]
     [Trait("Tier", "long")]
     public async Task Of_two_hosts_that_stop_together_one_should_vote_until_the_other_is_back()
@@ -64,29 +47,9 @@ public sealed class SafeStopSpec : IAsyncLifetime
         return host.StopAsync();
     }
 
-    private static Task WarnsAsync(IHost host, string text)
-    {
-        var found = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        host.System().EventStream.Subscribe(host.System().ActorOf(Props.Create(() => new Reader(text, found))), typeof(Warning));
-        return found.Task;
-    }
+    private static Task<string> WarnsAsync(IHost host, string text) => new RecordedLog(host.System()).FirstAsync<Warning>(text);
 
-    private async Task<IHost> StartAsync(int pod, TimeSpan timeout)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
-        builder.Services.AddConsensusSafeStop(timeout).AddAkka("shop", akka => akka
-            .AddHocon("akka { loggers = [], stdout-loglevel = OFF }", HoconAddMode.Prepend)
-            .WithRemoting("127.0.0.1", _firstPort + pod)
-            .WithClustering(new ClusterOptions { SeedNodes = [$"akka.tcp://shop@127.0.0.1:{_firstPort}"] })
-            .WithConsensus(options =>
-            {
-                options.Name = $"pod-{pod}";
-                options.DataDirectory = Path.Combine(_folder, options.Name);
-            })
-            .WithConsensusClustering());
-        var host = builder.Build();
-        _hosts.Add(host);
-        await host.StartAsync();
-        return host;
-    }
+    private Task<IHost> StartAsync(int pod, TimeSpan timeout) => StartMemberAsync(akka => akka
+        .WithConsensus(new ConsensusOptions { Name = $"pod-{pod}", DataDirectory = Path.Combine(Folder, $"pod-{pod}") })
+        .WithConsensusClustering(), place: pod, before: services => services.AddConsensusSafeStop(timeout));
 }

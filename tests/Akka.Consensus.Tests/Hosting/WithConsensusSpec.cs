@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Hosting.SBR;
+using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
@@ -8,12 +9,13 @@ using Akka.Remote.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>A voter in a host.</summary>
-public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedVoter>
+public sealed class WithConsensusSpec(WithConsensusSpec.Voter voter) : IClassFixture<WithConsensusSpec.Voter>
 {
     [Fact(DisplayName = "A host should provide the locks of its ActorSystem through dependency injection, and vote")]
     public async Task A_host_should_hand_out_locks()
@@ -49,7 +51,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
     public async Task A_singleton_should_start_with_a_lease()
     {
         await voter.SingletonRuns.WaitAsync(Patience);
-        await voter.QuorumIsLogged.WaitAsync(Patience);
+        await voter.Host.Log().FirstAsync<Event.Info>("A quorum is available");
 
         var held = await voter.Host.Services.GetRequiredService<IReplicatedLocks>().ListAsync();
         Assert.Contains(held, l => l.Name.StartsWith("akka.coordination.lease/", StringComparison.Ordinal));
@@ -58,7 +60,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
     [Fact(DisplayName = "A shard should start with a lease, and its entities should respond")]
     public async Task A_shard_should_start_with_a_lease()
     {
-        var region = voter.Host.Services.GetRequiredService<IRequiredActor<HostedVoter.Entity>>().ActorRef;
+        var region = voter.Host.Services.GetRequiredService<IRequiredActor<Echo>>().ActorRef;
 
         Assert.Equal("pack", await region.Ask<string>("pack", Patience));
 
@@ -69,11 +71,8 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
     [Fact(DisplayName = "Without a quorum the host should still start, report Unhealthy and log an error")]
     public async Task Without_a_quorum_the_host_should_start()
     {
-        var logged = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var host = TestHost.Create(akka => akka
             .WithRemoting("127.0.0.1", 0)
-            .WithActors((system, _) => system.EventStream.Subscribe(
-                system.ActorOf(Props.Create(() => new Reader("No quorum", logged))), typeof(Akka.Event.Error)))
             .WithConsensus(new ConsensusOptions { ContactPoints = [$"akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)}"] })
             .WithConsensusLease(l => l.QuorumTimeout = TimeSpan.FromMilliseconds(200))
             .WithConsensusHealthChecks(TimeSpan.FromMilliseconds(200)));
@@ -83,7 +82,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Unhealthy, report.Entries["akka.consensus.quorum"].Status);
         Assert.Equal("None", report.Entries["akka.consensus.session"].Data["session"]);
-        await logged.Task.WaitAsync(Patience);
+        await host.Log().FirstAsync<Event.Error>("No quorum");
         await host.StopAsync();
     }
 
@@ -180,4 +179,41 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
 
     private static ConsensusSettings Settings(Action<AkkaConfigurationBuilder> configure) =>
         ConsensusSettings.Create(TestHost.ConfigurationOf(configure));
+
+    /// <summary>A cluster of one voter, with a singleton and shards that need leases.</summary>
+    public sealed class Voter : TestBed
+    {
+        private readonly TaskCompletionSource _singleton = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public IHost Host => Hosts[0];
+
+        public Task SingletonRuns => _singleton.Task;
+
+        public override Task InitializeAsync() => StartHostAsync(TestHost.Create(akka => akka
+            .WithRemoting("127.0.0.1", FirstPort)
+            .WithClustering(new ClusterOptions { Roles = ["shop"], SeedNodes = [ShopAt(0)] })
+            .WithConsensus(o =>
+            {
+                (o.NodeId, o.Members, o.DataDirectory) = ("node-1", ["node-1"], Folder);
+                o.StateMachines["counter"] = () => new Samples.Counter();
+            })
+            .WithConsensusLease()
+            .WithConsensusHealthChecks(quorumTimeout: TimeSpan.FromMinutes(1), failureStatus: HealthStatus.Degraded)
+            .WithHardenedSerialization()
+            .AddHocon($"{LongTimeouts}akka.loglevel = INFO", HoconAddMode.Prepend)
+            .WithSingleton<Sole>("sole", Props.Create(() => new Sole(_singleton)),
+                new ClusterSingletonOptions { LeaseImplementation = new ConsensusLeaseOption() })
+            .WithShardRegion<Echo>("orders", _ => Props.Create<Echo>(), HashCodeMessageExtractor.Create(10, _ => "42", m => m),
+                new ShardOptions { LeaseImplementation = new ConsensusLeaseOption(), StateStoreMode = StateStoreMode.DData })));
+    }
+
+    private sealed class Echo : ReceiveActor
+    {
+        public Echo() => ReceiveAny(m => Sender.Tell(m));
+    }
+
+    private sealed class Sole : ReceiveActor
+    {
+        public Sole(TaskCompletionSource started) => started.TrySetResult();
+    }
 }

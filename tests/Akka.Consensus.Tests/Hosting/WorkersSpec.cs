@@ -142,20 +142,14 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
         await UntilAsync(() => !Directory.Exists(folder));
     }
 
-    public sealed class Development : IAsyncLifetime
+    public sealed class Development : TestBed
     {
-        public IHost Host { get; } = TestHost.Create(
+        public IHost Host => Hosts[0];
+
+        public override Task InitializeAsync() => StartHostAsync(TestHost.Create(
             akka => akka.AddHocon("akka.consensus { maps.accounts.strategy = paxos, client.request-timeout = 30s }", HoconAddMode.Prepend)
                 .WithConsensusForDevelopment(),
-            services => services.AddReplicatedMaps());
-
-        public Task InitializeAsync() => Host.StartAsync();
-
-        public async Task DisposeAsync()
-        {
-            await Host.StopAsync();
-            Host.Dispose();
-        }
+            services => services.AddReplicatedMaps()));
     }
 
     private sealed class Seen : ILogger<Worker>

@@ -3,7 +3,6 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Inspection;

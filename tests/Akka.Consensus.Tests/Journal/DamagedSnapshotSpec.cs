@@ -7,16 +7,14 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>A damaged snapshot loses no data: the voter continues without it and stores a new one.</summary>
-public sealed class DamagedSnapshotSpec : IAsyncLifetime
+public sealed class DamagedSnapshotSpec : TestBed
 {
     // A sole voter does not need its snapshot as long as it has the whole log.
     private const string Settings = "snapshot-interval = 1";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
-        await using var voter = new SoleVoter(_folder, Settings);
+        await using var voter = new SoleVoter(Folder, Settings);
         await voter.LockOnceAsync();
         await UntilStoredAsync();
     }
@@ -33,7 +31,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
     {
         Execute($"UPDATE snapshot SET {change}");
 
-        await using (var voter = new SoleVoter(_folder, Settings))
+        await using (var voter = new SoleVoter(Folder, Settings))
         {
             await voter.LockOnceAsync();
             await UntilStoredAsync();
@@ -47,11 +45,11 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
     [Fact(DisplayName = "A running voter should set aside a damaged snapshot file and store its snapshots in a new one")]
     public async Task A_voter_should_put_a_file_aside_that_is_damaged_while_it_runs()
     {
-        await using var voter = new SoleVoter(_folder, Settings);
+        await using var voter = new SoleVoter(Folder, Settings);
         await voter.LockOnceAsync();
 
         // Opened once, so that the damage never hits the new file.
-        using var file = File.OpenHandle(Path.Combine(_folder, "snapshots.db"), FileMode.Open, FileAccess.Write,
+        using var file = File.OpenHandle(Path.Combine(Folder, "snapshots.db"), FileMode.Open, FileAccess.Write,
             FileShare.ReadWrite | FileShare.Delete);
 
         // A snapshot stored at that moment may hide the damage: it is in the write-ahead log, and overwrites the damage.
@@ -76,7 +74,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
     [Fact(DisplayName = "A failed snapshot save should keep the previous snapshot, although Akka.Persistence asks to delete its number")]
     public async Task A_snapshot_that_cannot_be_stored_should_leave_the_one_before()
     {
-        await using var voter = new SoleVoter(_folder, Settings);
+        await using var voter = new SoleVoter(Folder, Settings);
         await voter.LockOnceAsync();
         var store = Persistence.Persistence.Instance.Apply(voter.System).SnapshotStoreFor("akka.consensus.snapshot-store");
 
@@ -86,17 +84,11 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         Assert.Equal(1L, Execute("SELECT count(*) FROM snapshot"));
     }
 
-    public Task DisposeAsync()
-    {
-        Directory.Delete(_folder, recursive: true);
-        return Task.CompletedTask;
-    }
-
     /// <summary>Waits for a snapshot. The client's response precedes it, and a stopping voter does not wait for it.</summary>
     private Task UntilStoredAsync() => UntilAsync(() =>
         Execute("SELECT count(*) FROM sqlite_master WHERE name = 'snapshot'") is > 0L && Execute("SELECT count(*) FROM snapshot") is > 0L);
 
-    private string[] PutAside() => Directory.GetFiles(_folder, "snapshots.db.damaged-*");
+    private string[] PutAside() => Directory.GetFiles(Folder, "snapshots.db.damaged-*");
 
     /// <summary>Overwrites the whole snapshot file.</summary>
     private async Task DamageAsync(SafeFileHandle file)
@@ -114,7 +106,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
 
     private object? Execute(string sql)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "snapshots.db")};Pooling=false");
+        using var connection = new SqliteConnection($"Data Source={Path.Combine(Folder, "snapshots.db")};Pooling=false");
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = sql;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Actors.Peering;
@@ -18,14 +17,12 @@ namespace Akka.Consensus.Tests.Journal;
 /// Deferred messages, which wait for a write but write nothing themselves. A plugin may throw when it is called with nothing to write, and
 /// Akka's circuit breaker counts that as a disk failure.
 /// </summary>
-public sealed class DeferredMessagesSpec : IDisposable
+public sealed class DeferredMessagesSpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
     [Fact(DisplayName = "Batches of only deferred messages should not open the journal's circuit breaker")]
     public async Task Batches_with_deferred_messages_only_should_not_open_the_breaker()
     {
-        await using var voter = new SoleVoter(_folder);
+        await using var voter = new SoleVoter(Folder);
         var journal = Persistence.Persistence.Instance.Apply(voter.System).JournalFor("akka.consensus.journal");
         var answers = new BlockingCollection<object>();
         var writer = voter.System.ActorOf(Props.Create(() => new Collector(answers)));
@@ -45,19 +42,14 @@ public sealed class DeferredMessagesSpec : IDisposable
     [Fact(DisplayName = "A role should call the journal only to write, and should send deferred messages in order")]
     public async Task A_role_should_call_the_journal_for_what_is_to_be_written()
     {
-        using var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
+        using var system = ActorSystem.Create("consensus", BaseConfig($$"""
             akka {
               loglevel = ERROR
-              actor.provider = cluster
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-              cluster { log-info = off, downing-provider-class = "" }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
               consensus {
                 node-id = node-1
                 members = [node-1]
-                data-dir = {{Quoted(_folder)}}
+                data-dir = {{Quoted(Folder)}}
                 journal.class = "{{typeof(CountingJournal).FullName}}, {{typeof(CountingJournal).Assembly.GetName().Name}}"
-                {{RestartWatch.Patient}}
               }
             }
             """));
@@ -85,8 +77,6 @@ public sealed class DeferredMessagesSpec : IDisposable
         restarts.AssertNone();
         await system.Terminate();
     }
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private static object Take(BlockingCollection<object> from) =>
         from.TryTake(out var item, Patience) ? item! : throw new TimeoutException("nothing came");

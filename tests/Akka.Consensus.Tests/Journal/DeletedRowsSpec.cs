@@ -11,10 +11,8 @@ namespace Akka.Consensus.Tests.Journal;
 /// A role may delete the rows that an event replaces. The journal plugin keeps the sequence numbers, and the chain is read from that event
 /// on.
 /// </summary>
-public sealed class DeletedRowsSpec : IDisposable
+public sealed class DeletedRowsSpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
     [Fact(DisplayName = "Deleted rows should not be reported as missing, and sequence numbers should continue")]
     public async Task Rows_that_were_deleted_should_not_be_missed()
     {
@@ -25,18 +23,16 @@ public sealed class DeletedRowsSpec : IDisposable
         Assert.Equal(first[2..], await LiveAsync(second));
         Assert.Equal(second[1..], await LiveAsync([]));
 
-        using var mark = HighWaterMark.Open(_folder);
+        using var mark = HighWaterMark.Open(Folder);
         Assert.Equal(6, mark.Of(nameof(Rebasing)).Last.Number);
     }
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>
     /// Runs one incarnation: returns the events that a role recovers, then stores the given events and deletes the rows that they replace.
     /// </summary>
     private async Task<IReadOnlyList<IEvent>> LiveAsync(IEvent[] events)
     {
-        await using var voter = new SoleVoter(_folder);
+        await using var voter = new SoleVoter(Folder);
         var done = new TaskCompletionSource<IReadOnlyList<IEvent>>(TaskCreationOptions.RunContinuationsAsynchronously);
         voter.System.ActorOf(Props.Create(() => new Rebasing(events, done)));
         return await done.Task.WaitAsync(Patience);

@@ -12,11 +12,9 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>A voter that was stopped while it deleted old journal rows. The rows before a checkpoint are deleted 256 at a time.</summary>
-public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<StoppedVoter>, IDisposable
+public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : TestBed, IClassFixture<StoppedVoter>
 {
     private const string Acceptor = "default-acceptor";
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     [Fact(DisplayName = "A voter that was stopped between two deletion batches should keep voting and delete the rest")]
     public async Task A_voter_that_was_stopped_between_two_steps_should_vote_on()
@@ -24,7 +22,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
         var replacing = await TrimAsync();
         DeleteAsThePluginDoes(upTo: 256);
 
-        await using var voter = new SoleVoter(_folder);
+        await using var voter = new SoleVoter(Folder);
         await voter.LockOnceAsync();
 
         Assert.False(voter.Consensus.Failed.IsCompleted);
@@ -37,16 +35,14 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
         var replacing = await TrimAsync();
         DeleteAsThePluginDoes(upTo: 256);
         Execute($"DELETE FROM journal WHERE persistence_id = '{Acceptor}' AND sequence_number = {replacing}");
-        File.Delete(Path.Combine(_folder, HighWaterMark.FileName));
+        File.Delete(Path.Combine(Folder, HighWaterMark.FileName));
 
-        await using var voter = new SoleVoter(_folder);
+        await using var voter = new SoleVoter(Folder);
         var reason = await voter.FailedAsync();
 
         Assert.Contains($"row 257 of '{Acceptor}' is where row 1 should be", reason, StringComparison.Ordinal);
         Assert.Contains("Do not delete", reason, StringComparison.Ordinal);
     }
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>
     /// Simulates an acceptor that makes many promises and then writes a checkpoint, up to the point where it starts to delete old rows.
@@ -55,10 +51,10 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
     private async Task<long> TrimAsync()
     {
         foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal*").Append(Path.Combine(stopped.Folder, "lock")))
-            File.Copy(file, Path.Combine(_folder, Path.GetFileName(file)));
-        await using var other = new SoleVoter(Directory.CreateDirectory(Path.Combine(_folder, "other")).FullName);
+            File.Copy(file, Path.Combine(Folder, Path.GetFileName(file)));
+        await using var other = new SoleVoter(Directory.CreateDirectory(Path.Combine(Folder, "other")).FullName);
         var serializer = (SerializerWithStringManifest)other.System.Serialization.FindSerializerForType(typeof(IEvent));
-        using var journalFile = JournalFile.Open(_folder);
+        using var journalFile = JournalFile.Open(Folder);
         using var connection = journalFile.Connect();
         var journal = new RoleJournal(Acceptor, new RowsOf(journalFile), serializer, NoLogger.Instance);
         var memory = new AcceptorState(new NodeId("node-1"), Quorum.Majority([new NodeId("node-1")]), incarnation: 0);
@@ -112,7 +108,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
 
     private object? Execute(string sql)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "journal.db")};Pooling=false");
+        using var connection = new SqliteConnection($"Data Source={Path.Combine(Folder, "journal.db")};Pooling=false");
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = sql;

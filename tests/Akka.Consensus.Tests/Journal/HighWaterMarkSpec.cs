@@ -4,19 +4,17 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>The mark is read back as it was raised. Damage to its file never makes it higher.</summary>
-public sealed class HighWaterMarkSpec : IDisposable
+public sealed class HighWaterMarkSpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    private string MarkFile => Path.Combine(_folder, HighWaterMark.FileName);
+    private string MarkFile => Path.Combine(Folder, HighWaterMark.FileName);
 
     [Fact(DisplayName = "A missing mark should be created, and reported as missing once")]
     public void An_absent_mark_should_be_made()
     {
-        using (var made = HighWaterMark.Open(_folder))
+        using (var made = HighWaterMark.Open(Folder))
             Assert.True(made.WasMissing);
 
-        using var opened = HighWaterMark.Open(_folder);
+        using var opened = HighWaterMark.Open(Folder);
 
         Assert.False(opened.WasMissing);
         Assert.Empty(opened.Found);
@@ -29,7 +27,7 @@ public sealed class HighWaterMarkSpec : IDisposable
         Raise("two", 1, 2);
         Raise("one", 4);
 
-        using var mark = HighWaterMark.Open(_folder);
+        using var mark = HighWaterMark.Open(Folder);
 
         Assert.Equal(Stamp(4), mark.Of("one").Last);
         Assert.Equal(Stamp(2), mark.Of("two").Last);
@@ -54,7 +52,7 @@ public sealed class HighWaterMarkSpec : IDisposable
             if (before[length] == after[length])
                 continue;
             File.WriteAllBytes(MarkFile, [.. after[..length], .. before[length..]]);
-            using var mark = HighWaterMark.Open(_folder);
+            using var mark = HighWaterMark.Open(Folder);
             Assert.Contains(mark.Of("role").Last, new[] { Stamp(number - 1), Stamp(number) });
             Assert.Equal(Stamp(1), mark.Of("other").Last);
         }
@@ -109,8 +107,6 @@ public sealed class HighWaterMarkSpec : IDisposable
         Assert.Throws<InvalidDataException>(() => MarkLayout.Read(content));
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     private static RowStamp Stamp(int number) => number == 0 ? default : new RowStamp(number, new Checksum((UInt128)(number * 1_000_003)));
 
     private byte[] Content(bool isNew)
@@ -123,7 +119,7 @@ public sealed class HighWaterMarkSpec : IDisposable
     /// <summary>Runs one incarnation of a role, which raises the mark.</summary>
     private void Raise(string role, params int[] numbers)
     {
-        using var mark = HighWaterMark.Open(_folder);
+        using var mark = HighWaterMark.Open(Folder);
         foreach (var number in numbers)
             mark.Of(role).Raise(Stamp(number));
     }

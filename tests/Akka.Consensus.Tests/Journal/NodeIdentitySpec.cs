@@ -5,11 +5,9 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>The id of a node with a name lives as long as its journal.</summary>
-public sealed class NodeIdentitySpec : IDisposable
+public sealed class NodeIdentitySpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    private string Journal => Path.Combine(_folder, "journal.dat");
+    private string Journal => Path.Combine(Folder, "journal.dat");
 
     [Fact]
     public void The_id_should_stay_with_the_journal_and_change_without_it()
@@ -26,13 +24,13 @@ public sealed class NodeIdentitySpec : IDisposable
     [Fact]
     public void A_removed_node_should_get_a_new_id_and_keep_only_its_last_journal()
     {
-        NodeIdentity.MarkRemoved(_folder, Start("pod-0"));
+        NodeIdentity.MarkRemoved(Folder, Start("pod-0"));
         var second = Start("pod-0");
-        NodeIdentity.MarkRemoved(_folder, second);
+        NodeIdentity.MarkRemoved(Folder, second);
 
-        Assert.NotEqual(second, NodeIdentity.Resolve("pod-0", _folder));
+        Assert.NotEqual(second, NodeIdentity.Resolve("pod-0", Folder));
         Assert.False(File.Exists(Journal));
-        Assert.Equal(second.Value, File.ReadAllText(Path.Combine(Assert.Single(Directory.GetDirectories(_folder)), "journal.dat")));
+        Assert.Equal(second.Value, File.ReadAllText(Path.Combine(Assert.Single(Directory.GetDirectories(Folder)), "journal.dat")));
     }
 
     [Fact]
@@ -54,11 +52,9 @@ public sealed class NodeIdentitySpec : IDisposable
         Assert.Equal(id, Start("pod-0"));
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     private NodeId Start(string name)
     {
-        var id = NodeIdentity.Resolve(name, _folder);
+        var id = NodeIdentity.Resolve(name, Folder);
         File.WriteAllText(Journal, id.Value);
         return id;
     }

@@ -7,16 +7,14 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>Empty data directories beside the rows of a group whose only voter was <c>node-1</c>.</summary>
-public sealed class PluginGroupSpec : IClassFixture<StoppedPluginVoter>, IDisposable
+public sealed class PluginGroupSpec : TestBed, IClassFixture<StoppedPluginVoter>
 {
     private const string Named = "name = pod, voters = 1, members = [], election-timeout = 150ms, heartbeat-interval = 50ms";
     private const string NamedId = "pod~0000000b";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
     public PluginGroupSpec(StoppedPluginVoter stopped) => SqlitePluginSpec.Execute(stopped.Connection, $"VACUUM INTO '{DatabaseFile}'");
 
-    private string DatabaseFile => Path.Combine(_folder, "application.db");
+    private string DatabaseFile => Path.Combine(Folder, "application.db");
 
     private string Connection => $"Data Source={DatabaseFile};Pooling=false";
 
@@ -72,8 +70,6 @@ public sealed class PluginGroupSpec : IClassFixture<StoppedPluginVoter>, IDispos
         Assert.False(PluginGroup.Exists(database, "default"));
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     private SoleVoter Voter(string settings, string id) =>
-        new(Path.Combine(_folder, "voter"), $"journal.store = plugin, {settings}", id, Plugins);
+        new(Path.Combine(Folder, "voter"), $"journal.store = plugin, {settings}", id, Plugins);
 }

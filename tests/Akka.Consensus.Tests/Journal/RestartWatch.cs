@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Event;
@@ -7,16 +6,10 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>Records the role failures in an ActorSystem, with or without a restart. On a healthy disk there should be none.</summary>
-internal sealed class RestartWatch
+internal sealed class RestartWatch(ActorSystem system)
 {
-    /// <summary>A setting under <c>akka.consensus</c> that keeps writes from timing out on a busy machine.</summary>
-    public const string Patient = "journal.circuit-breaker.call-timeout = 5m";
-
-    private readonly ConcurrentQueue<string> _failures = new();
-
-    public RestartWatch(ActorSystem system) =>
-        system.EventStream.Subscribe(((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Listener(_failures)),
-            "restart-watch"), typeof(Error));
+    private readonly IEnumerable<string> _failures = new Recorder<Error>().Listen(system)
+        .Where(e => e.LogClass == typeof(RoleActor) || e.LogClass == typeof(Group)).Select(e => $"{e}");
 
     /// <summary>Whether the test injects faults that make roles fail.</summary>
     public bool AreExpected { get; set; }
@@ -25,7 +18,7 @@ internal sealed class RestartWatch
     public async Task<string> ExpectAsync()
     {
         AreExpected = true;
-        await UntilAsync(() => !_failures.IsEmpty);
+        await UntilAsync(_failures.Any);
         return _failures.First();
     }
 
@@ -33,18 +26,6 @@ internal sealed class RestartWatch
     public void AssertNone()
     {
         if (!AreExpected)
-            Assert.True(_failures.IsEmpty, string.Join("\n", _failures));
-    }
-
-    private sealed class Listener : ReceiveActor
-    {
-        public Listener(ConcurrentQueue<string> failures)
-        {
-            Receive<Error>(e =>
-            {
-                if (e.LogClass == typeof(RoleActor) || e.LogClass == typeof(Group))
-                    failures.Enqueue($"{e}");
-            });
-        }
+            Assert.False(_failures.Any(), string.Join("\n", _failures));
     }
 }

@@ -8,17 +8,10 @@ internal sealed class SoleVoter : IAsyncDisposable
 {
     public SoleVoter(string folder, string settings = "", string id = "node-1", Config? further = null)
     {
-        System = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
-            akka {
-              loglevel = ERROR
-              actor.provider = cluster
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-              cluster.roles = ["consensus", "consensus-node.{{id}}", "consensus-group.default"]
-              cluster { log-info = off, downing-provider-class = "", {{TestCluster.Swift}} }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus { node-id = {{id}}, members = [{{id}}], data-dir = {{Quoted(folder)}}, restart.max-backoff = 200ms
-                client.session-ttl = 10m, {{RestartWatch.Patient}}, {{settings}} }
-            }
+        System = ActorSystem.Create("consensus", TestBed.BaseConfig($$"""
+            akka { loglevel = ERROR, cluster.roles = ["consensus", "consensus-node.{{id}}", "consensus-group.default"] }
+            akka.consensus { node-id = {{id}}, members = [{{id}}], data-dir = {{Quoted(folder)}}, restart.max-backoff = 200ms
+              client.session-ttl = 10m, {{settings}} }
             """).WithFallback(further ?? Config.Empty));
         Restarts = new RestartWatch(System);
         try

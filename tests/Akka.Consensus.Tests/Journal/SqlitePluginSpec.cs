@@ -9,25 +9,17 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>The folder and the plugins' SQLite database of a stopped voter, with rows and a snapshot.</summary>
-public sealed class StoppedPluginVoter : IAsyncLifetime
+public sealed class StoppedPluginVoter : TestBed
 {
-    public string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
     public string Connection => $"Data Source={Path.Combine(Folder, "application.db")};Pooling=false";
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
         await using var voter = new SoleVoter(Folder, "journal.store = plugin, snapshot-interval = 1",
             further: PluginVoterSpec.Plugins("SQLite.MS", Connection));
         for (var i = 0; i < 3; i++)
             await voter.LockOnceAsync();
         await UntilAsync(() => SqlitePluginSpec.Execute(Connection, "SELECT count(*) FROM snapshot") is > 0L);
-    }
-
-    public Task DisposeAsync()
-    {
-        Directory.Delete(Folder, recursive: true);
-        return Task.CompletedTask;
     }
 }
 

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Event;
 using Microsoft.Data.Sqlite;
 using Xunit;
@@ -6,29 +5,19 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>A SQLite journal with rows, as a stopped voter left it.</summary>
-public sealed class StoppedVoter : IAsyncLifetime
+public sealed class StoppedVoter : TestBed
 {
-    public string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
         await using var voter = new SoleVoter(Folder, "journal.store = sqlite");
         for (var i = 0; i < 5; i++)
             await voter.LockOnceAsync();
     }
-
-    public Task DisposeAsync()
-    {
-        Directory.Delete(Folder, recursive: true);
-        return Task.CompletedTask;
-    }
 }
 
 /// <summary>How the actors react to a SQLite journal that was altered externally. The voters are set to the default store.</summary>
-public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<StoppedVoter>, IDisposable
+public sealed class VoterJournalSpec(StoppedVoter stopped) : TestBed, IClassFixture<StoppedVoter>
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
     /// <summary>Ways to damage a row: a description, and SQL in which <c>{0}</c> selects the row.</summary>
     public static TheoryData<string, string> Damages { get; } = new()
     {
@@ -52,11 +41,11 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         Copy();
         Execute(string.Format(global::System.Globalization.CultureInfo.InvariantCulture, sql,
             "persistence_id = 'default-acceptor' AND sequence_number = 4"));
-        await using var voter = new SoleVoter(_folder);
+        await using var voter = new SoleVoter(Folder);
 
         var reason = await voter.FailedAsync();
 
-        Assert.True(reason.Contains($"'{Path.Combine(_folder, "journal.db")}'", StringComparison.Ordinal), $"{how}: {reason}");
+        Assert.True(reason.Contains($"'{Path.Combine(Folder, "journal.db")}'", StringComparison.Ordinal), $"{how}: {reason}");
         Assert.Contains("'default-acceptor'", reason, StringComparison.Ordinal);
         Assert.Contains("Do not delete", reason, StringComparison.Ordinal);
     }
@@ -65,7 +54,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
     public async Task A_voter_with_other_founders_should_stop()
     {
         Copy();
-        await using var voter = new SoleVoter(_folder, "members = [node-1, node-2, node-3]");
+        await using var voter = new SoleVoter(Folder, "members = [node-1, node-2, node-3]");
 
         Assert.Contains("node-2", await voter.FailedAsync(), StringComparison.Ordinal);
     }
@@ -76,7 +65,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         Copy();
         for (var incarnation = 0; incarnation < 2; incarnation++)
         {
-            await using var voter = new SoleVoter(_folder);
+            await using var voter = new SoleVoter(Folder);
             await voter.LockOnceAsync();
             Assert.False(voter.Consensus.Failed.IsCompleted);
         }
@@ -87,17 +76,16 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
     public async Task A_journal_that_cannot_be_written_for_a_while_should_be_tried_again()
     {
         Copy();
-        await using (var voter = new SoleVoter(_folder))
+        await using (var voter = new SoleVoter(Folder))
         {
             await voter.LockOnceAsync();
             voter.Restarts.AreExpected = true;
-            var errors = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            voter.System.EventStream.Subscribe(voter.System.ActorOf(Props.Create(() => new Listener(errors))), typeof(Error));
+            var log = new RecordedLog(voter.System);
             using (var other = Open())
             {
                 using var writing = other.BeginTransaction();
                 var waiting = voter.LockOnceAsync();
-                await errors.Task.WaitAsync(TimeSpan.FromMinutes(1));
+                await log.FirstAsync<Error>("could not write to its journal");
                 writing.Rollback();
                 await waiting;
             }
@@ -105,7 +93,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
             Assert.False(voter.Consensus.Failed.IsCompleted);
         }
 
-        await using var next = new SoleVoter(_folder);
+        await using var next = new SoleVoter(Folder);
         await next.LockOnceAsync();
         Assert.False(next.Consensus.Failed.IsCompleted);
     }
@@ -114,17 +102,16 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
     public async Task A_voter_that_cannot_write_should_say_that_it_does_not_vote()
     {
         Copy();
-        await using var voter = new SoleVoter(_folder);
+        await using var voter = new SoleVoter(Folder);
         await voter.LockOnceAsync();
         voter.Restarts.AreExpected = true;
         var locks = ReplicatedLocks.Get(voter.System);
-        var errors = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        voter.System.EventStream.Subscribe(voter.System.ActorOf(Props.Create(() => new Listener(errors))), typeof(Error));
+        var log = new RecordedLog(voter.System);
         await UntilHealthyAsync(true);
         using var other = Open();
         using var writing = other.BeginTransaction();
         var waiting = voter.LockOnceAsync();
-        await errors.Task.WaitAsync(Patience);
+        await log.FirstAsync<Error>("could not write to its journal");
 
         await UntilHealthyAsync(false);
         writing.Rollback();
@@ -135,17 +122,15 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
             UntilAsync(async () => (await locks.GetStatusAsync(Patience)).Members[0].Health == MemberHealth.Healthy == isSo);
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     private void Copy()
     {
         foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal*").Append(Path.Combine(stopped.Folder, "lock")))
-            File.Copy(file, Path.Combine(_folder, Path.GetFileName(file)));
+            File.Copy(file, Path.Combine(Folder, Path.GetFileName(file)));
     }
 
     private SqliteConnection Open()
     {
-        var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "journal.db")};Pooling=false");
+        var connection = new SqliteConnection($"Data Source={Path.Combine(Folder, "journal.db")};Pooling=false");
         connection.Open();
         return connection;
     }
@@ -156,17 +141,5 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         using var command = connection.CreateCommand();
         command.CommandText = sql;
         command.ExecuteNonQuery();
-    }
-
-    private sealed class Listener : ReceiveActor
-    {
-        public Listener(TaskCompletionSource errors)
-        {
-            Receive<Error>(e =>
-            {
-                if (e.Message.ToString()!.Contains("could not write to its journal", StringComparison.Ordinal))
-                    errors.TrySetResult();
-            });
-        }
     }
 }

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Journal.LogFile;
 using Akka.Event;
@@ -48,14 +47,12 @@ public sealed class VoterLogSpec : IDisposable
         {
             await voter.LockOnceAsync();
             voter.Restarts.AreExpected = true;
-            using var errors = Inbox.Create(voter.System);
-            voter.System.EventStream.Subscribe(errors.Receiver, typeof(Error));
+            var errors = new Recorder<Error>().Listen(voter.System);
             Task waiting;
             using (new RefusedWrites(Log))
             {
                 waiting = voter.LockOnceAsync();
-                for (var failures = 0; failures < 2;)
-                    failures += ((Error)await errors.ReceiveAsync(Patience)).LogClass == typeof(RoleActor) ? 1 : 0;
+                await errors.TakeAsync(2, error => error.LogClass == typeof(RoleActor));
                 Assert.False(waiting.IsCompleted);
             }
 

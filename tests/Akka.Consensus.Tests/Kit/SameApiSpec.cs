@@ -14,7 +14,7 @@ public abstract class SameApiSpec
 {
     private static readonly string Hocon = $$"""
         akka.consensus { maps.m.strategy = paxos, state-machines.counter = "{{typeof(Samples.Counter).AssemblyQualifiedName}}" }
-        akka { {{TestCluster.LongTimeouts}} }
+        {{TestBed.LongTimeouts}}
         """;
 
     [Fact]

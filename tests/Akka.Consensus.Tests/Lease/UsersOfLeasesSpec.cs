@@ -57,8 +57,7 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
     public async Task The_second_singleton_should_not_start_before_the_first_lets_go()
     {
         var (one, two) = (SingletonMember("one"), SingletonMember("two"));
-        using var refusals = new SemaphoreSlim(0);
-        two.EventStream.Subscribe(two.ActorOf(Props.Create(() => new Refusals(refusals))), typeof(Info));
+        var infos = new Recorder<Info>().Listen(two);
         var leaseOfOne = LeaseSpec.Lease(one, "consensus-singleton-akka://consensus/user/only-one",
             Cluster.Cluster.Get(one).SelfAddress.HostPort());
         var (startOfOne, startOfTwo) = (new TaskCompletionSource<bool>(), new TaskCompletionSource<bool>());
@@ -66,8 +65,9 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         StartSingleton(one, "one", startOfOne, leaseOfOne);
         Assert.True(await startOfOne.Task.WaitAsync(Patience));
         StartSingleton(two, "two", startOfTwo, leaseOfOne);
-        for (var i = 0; i < 2; i++)
-            Assert.True(await refusals.WaitAsync(Patience));
+
+        // A singleton manager reports a refusal only in its log.
+        await infos.TakeAsync(2, info => $"{info.Message}" == "Acquire lease result False");
         Assert.False(startOfTwo.Task.IsCompleted);
 
         await CoordinatedShutdown.Get(one).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
@@ -156,16 +156,6 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         protected override void PreStart() => started.SetResult(leaseOfOne.CheckLease());
 
         protected override void OnReceive(object message) => Unhandled(message);
-    }
-
-    /// <summary>Counts how often a singleton manager was refused the lease. The manager reports that only in its log.</summary>
-    private sealed class Refusals(SemaphoreSlim refusals) : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            if (((Info)message).Message.ToString() == "Acquire lease result False")
-                refusals.Release();
-        }
     }
 
     private sealed class Removal(UniqueAddress address, TaskCompletionSource removed) : UntypedActor

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
@@ -7,7 +6,6 @@ using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Lease;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Coordination;
-using Akka.Event;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Lease;
@@ -22,7 +20,7 @@ public sealed class WaitingLeasesSpec : IClassFixture<TestCluster>, IAsyncLifeti
 
     private static readonly string[] Shards = [.. "abcdefghij".Select(id => $"{id}")];
 
-    private readonly ConcurrentQueue<LogEvent> _log = [];
+    private readonly RecordedLog _log;
     private readonly TestCluster _cluster;
     private readonly TcpProxy _proxy;
     private readonly ActorSystem _process;
@@ -42,11 +40,9 @@ public sealed class WaitingLeasesSpec : IClassFixture<TestCluster>, IAsyncLifeti
               consensus.client.contact-points = ["akka.tcp://consensus@127.0.0.1:{{_proxy.Port}}"]
             }
             """);
-        _process.EventStream.Subscribe<LogEvent>(_process.ActorOf(Props.Create(() => new Recorder(_log))));
+        _log = new RecordedLog(_process);
         _process.Settings.InjectTopLevelFallback(ClusterSingleton.DefaultConfig());
     }
-
-    private IEnumerable<string> Errors => _log.OfType<Error>().Select(error => $"{error.Message}");
 
     public Task InitializeAsync() => Cluster.Cluster.Get(_process).JoinAsync(Cluster.Cluster.Get(_process).SelfAddress).WaitAsync(Patience);
 
@@ -62,11 +58,11 @@ public sealed class WaitingLeasesSpec : IClassFixture<TestCluster>, IAsyncLifeti
         // The application's own calls still end at their timeout. Meanwhile the others time out as often.
         for (var i = 0; i < 3; i++)
             await Assert.ThrowsAsync<LeaseTimeoutException>(() => LeaseSpec.Lease(_process, "own").Acquire().WaitAsync(Patience));
-        await UntilAsync(() => Errors.Any(line => line.Contains("lease", StringComparison.Ordinal)));
+        await UntilAsync(() => _log.Errors.Any(line => line.Contains("lease", StringComparison.Ordinal)));
         _proxy.Listen();
 
         await Task.WhenAll(entities, singleton.Started).WaitAsync(Patience);
-        var errors = Errors.Where(line => line.Contains("lease", StringComparison.Ordinal)).ToList();
+        var errors = _log.Errors.Where(line => line.Contains("lease", StringComparison.Ordinal)).ToList();
         Assert.All(errors, line => Assert.Contains("keeps asking for its lease", line, StringComparison.Ordinal));
         Assert.InRange(errors.Count, 1, Shards.Length - 1);
         await UntilAsync(LeaseSpec.Lease(_cluster.Outsider(LeaseSpec.LeaseClass), OfSingleton + "stopped").Acquire);
@@ -84,12 +80,12 @@ public sealed class WaitingLeasesSpec : IClassFixture<TestCluster>, IAsyncLifeti
 
         // A singleton's manager logs each refusal as information, and asks as often as the shards.
         _ = StartSingleton("taken");
-        await UntilAsync(() => _log.Count(line => $"{line.Message}" == "Acquire lease result False") >= 3);
+        await UntilAsync(() => _log.Events.Count(line => $"{line.Message}" == "Acquire lease result False") >= 3);
         Assert.False(entities.IsCompleted);
         await Task.WhenAll(held.Select(lease => lease.Release()));
 
         await entities.WaitAsync(Patience);
-        Assert.DoesNotContain(Errors, line => line.Contains("Failed to get lease", StringComparison.Ordinal));
+        Assert.DoesNotContain(_log.Errors, line => line.Contains("Failed to get lease", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -99,7 +95,7 @@ public sealed class WaitingLeasesSpec : IClassFixture<TestCluster>, IAsyncLifeti
 
         _ = StartSingleton("wrapped", Wrapped);
 
-        await UntilAsync(() => _log.Count(line => line.Cause?.GetBaseException() is LeaseTimeoutException) >= 2);
+        await UntilAsync(() => _log.Events.Count(line => line.Cause?.GetBaseException() is LeaseTimeoutException) >= 2);
     }
 
     public async Task DisposeAsync()
@@ -129,11 +125,6 @@ public sealed class WaitingLeasesSpec : IClassFixture<TestCluster>, IAsyncLifeti
         protected override void PreStart() => started?.TrySetResult();
 
         protected override void OnReceive(object message) => Sender.Tell(message);
-    }
-
-    private sealed class Recorder(ConcurrentQueue<LogEvent> log) : UntypedActor
-    {
-        protected override void OnReceive(object message) => log.Enqueue((LogEvent)message);
     }
 
     private sealed class WrappingLease(LeaseSettings settings, ExtendedActorSystem system) : Coordination.Lease(settings)

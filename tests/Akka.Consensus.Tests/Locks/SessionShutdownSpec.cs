@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Locks.Witness;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -9,13 +8,9 @@ using Xunit;
 namespace Akka.Consensus.Tests.Locks;
 
 /// <summary>What a node leaves for its successor if the users of its locks are too late for the session to be closed.</summary>
-public sealed class SessionShutdownSpec : IDisposable
+public sealed class SessionShutdownSpec : TestBed
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
-
-    private FileInfo[] SessionFiles => _folder.GetFiles($"*{Path.GetExtension(SessionFile.NewPath(_folder.FullName))}");
-
-    public void Dispose() => _folder.Delete(recursive: true);
+    private FileInfo[] SessionFiles => new DirectoryInfo(Folder).GetFiles($"*{Path.GetExtension(SessionFile.NewPath(Folder))}");
 
     [Fact]
     public async Task Users_that_stop_with_the_system_should_leave_a_file_that_counts_only_after_the_exit()
@@ -23,7 +18,7 @@ public sealed class SessionShutdownSpec : IDisposable
         await RunAsync(userStops: true);
 
         Assert.Equal(OperatingSystem.IsLinux() ? 1 : 0, SessionFiles.Count(file => file.Length > 0));
-        Assert.Empty(SessionFile.FindProven(_folder.FullName, Assert.Fail));
+        Assert.Empty(SessionFile.FindProven(Folder, Assert.Fail));
     }
 
     [Fact]
@@ -39,7 +34,7 @@ public sealed class SessionShutdownSpec : IDisposable
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = ERROR, consensus.client.leave-timeout = 100ms }", HoconAddMode.Prepend)
-            .WithConsensusForDevelopment(options => options.DataDirectory = _folder.FullName).WithConsensusClustering());
+            .WithConsensusForDevelopment(options => options.DataDirectory = Folder).WithConsensusClustering());
         using var host = builder.Build();
         await host.StartAsync();
         var (system, user) = (host.System(), new TaskCompletionSource());

@@ -8,12 +8,11 @@ namespace Akka.Consensus.Tests.Postgres;
 /// <summary>A named node that returns to its database under another id.</summary>
 [Collection(PostgresVoters.Name)]
 [Trait("Tier", "gate")]
-public sealed class PostgresIncarnationsSpec(PostgresServer server) : IDisposable
+public sealed class PostgresIncarnationsSpec(PostgresServer server) : TestBed
 {
     private const string First = "default/pod~0000000a";
     private const string Second = "default/pod~0000000b";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly string _database = server.CreateDatabase();
 
     [Theory]
@@ -77,17 +76,15 @@ public sealed class PostgresIncarnationsSpec(PostgresServer server) : IDisposabl
         using (var store = Open(Second))
             Assert.Contains("did not release", store.Notice, StringComparison.Ordinal);
 
-        await using var voter = new SoleVoter(_folder, "name = pod, voters = 1, members = [], journal.store = postgresql, "
+        await using var voter = new SoleVoter(Folder, "name = pod, voters = 1, members = [], journal.store = postgresql, "
             + $"journal.connection-string = \"{server.ConnectionTo(_database)}\"", "pod~0000000b");
         Cluster.Cluster.Get(voter.System).Join(Cluster.Cluster.Get(voter.System).SelfAddress);
 
         await UntilAsync(() => voter.Consensus.View.Waits?.Contains("forbids", StringComparison.Ordinal) == true);
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     private PostgresStore Open(string voter) => PostgresStore.Open(
-        new JournalSettings(JournalSettings.PostgreSql, server.ConnectionTo(_database), Path.Combine(_folder, voter), voter));
+        new JournalSettings(JournalSettings.PostgreSql, server.ConnectionTo(_database), Path.Combine(Folder, voter), voter));
 
     private void Vote(string voter)
     {

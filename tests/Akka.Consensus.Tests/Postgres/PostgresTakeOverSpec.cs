@@ -13,9 +13,8 @@ namespace Akka.Consensus.Tests.Postgres;
 /// <summary>Two processes of one voter: one is cut off from the database, and the other takes it over.</summary>
 [Collection(PostgresVoters.Name)]
 [Trait("Tier", "gate")]
-public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
+public sealed class PostgresTakeOverSpec(PostgresServer server) : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly string _database = server.CreateDatabase();
 
     [Fact(DisplayName = "A process that is cut off from the database should stop voting and responding before another replaces it")]
@@ -97,7 +96,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         // Starts only the plugins, because a voter would stop its roles as soon as it notices.
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
-            akka.consensus { node-id = node-1, data-dir = {{Quoted(_folder)}} }
+            akka.consensus { node-id = node-1, data-dir = {{Quoted(Folder)}} }
             akka.consensus.journal { store = postgresql, connection-string = "{{server.ConnectionTo(_database)}}" }
             """).WithFallback(Consensus.DefaultConfig()));
         try
@@ -136,19 +135,11 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         PostgresStore.Open(Settings("first", server.Port)).Dispose();
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync()
-    {
-        Directory.Delete(_folder, recursive: true);
-        return Task.CompletedTask;
-    }
-
-    private SoleVoter Voter(string name, int port) => new(Path.Combine(_folder, name),
+    private SoleVoter Voter(string name, int port) => new(Path.Combine(Folder, name),
         $"journal.store = postgresql, journal.connection-string = \"{server.ConnectionTo(_database, port)}\", client.session-ttl = 4s");
 
     private JournalSettings Settings(string name, int port) =>
-        new(JournalSettings.PostgreSql, server.ConnectionTo(_database, port), Path.Combine(_folder, name), "default/node-1");
+        new(JournalSettings.PostgreSql, server.ConnectionTo(_database, port), Path.Combine(Folder, name), "default/node-1");
 
     /// <summary>Ends the database sessions, as the server does 30 seconds after it last heard from a machine.</summary>
     private void EndSessions() => server.Execute(_database,

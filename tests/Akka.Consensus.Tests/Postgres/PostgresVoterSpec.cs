@@ -9,9 +9,8 @@ namespace Akka.Consensus.Tests.Postgres;
 /// <summary>A voter whose journal is a PostgreSQL database.</summary>
 [Collection(PostgresVoters.Name)]
 [Trait("Tier", "gate")]
-public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
+public sealed class PostgresVoterSpec(PostgresServer server) : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly string _database = server.CreateDatabase();
 
     [Fact(DisplayName = "A voter should store its rows and snapshots in the database, delete old rows, and continue after a restart")]
@@ -30,7 +29,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         }
 
         Assert.True(server.Execute(_database, "SELECT count(*) FROM snapshot") is > 0L);
-        Assert.Equal([HighWaterMark.FileName, "lock"], Directory.EnumerateFiles(_folder).Select(Path.GetFileName).Order());
+        Assert.Equal([HighWaterMark.FileName, "lock"], Directory.EnumerateFiles(Folder).Select(Path.GetFileName).Order());
         await using var next = Voter();
         await next.LockOnceAsync();
         await using var again = await ReplicatedLocks.Get(next.System).Get("b").AcquireAsync(Patience);
@@ -164,19 +163,17 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         Assert.DoesNotContain("secret", refusal, StringComparison.Ordinal);
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     private SoleVoter Voter(string settings = "") =>
-        new(_folder, $"journal.store = postgresql, journal.connection-string = \"{server.ConnectionTo(_database)}\", {settings}");
+        new(Folder, $"journal.store = postgresql, journal.connection-string = \"{server.ConnectionTo(_database)}\", {settings}");
 
     private JournalSettings Settings(string? database = null) =>
-        new(JournalSettings.PostgreSql, server.ConnectionTo(database ?? _database), _folder, "default/node-1");
+        new(JournalSettings.PostgreSql, server.ConnectionTo(database ?? _database), Folder, "default/node-1");
 
     /// <summary>Returns the error that a second process gets. It has its own data directory, unless the first process has ended.</summary>
     private string Refusal(JournalSettings? settings = null)
     {
         var isTaken = server.Execute(_database, $"SELECT count(*) {Holders}") is > 0L;
-        var folder = isTaken ? Directory.CreateTempSubdirectory("akka-consensus-").FullName : _folder;
+        var folder = isTaken ? Directory.CreateTempSubdirectory("akka-consensus-").FullName : Folder;
         try
         {
             return Assert.ThrowsAny<JournalException>(

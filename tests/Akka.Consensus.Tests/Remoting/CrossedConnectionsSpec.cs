@@ -6,7 +6,6 @@ using Akka.Configuration;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Remoting;
-using Akka.Event;
 using Akka.Remote;
 using Google.Protobuf;
 using Xunit;
@@ -17,12 +16,11 @@ namespace Akka.Consensus.Tests.Remoting;
 /// A node connects to its peer, and then gets a second connection with the peer's handshake, as when both connect at the same time. Akka
 /// then reads only the second one, while the peer writes to the first.
 /// </summary>
-public sealed class CrossedConnectionsSpec : IAsyncLifetime
+public sealed class CrossedConnectionsSpec : TestBed
 {
     private const string Patient = "akka.remote { handshake-timeout = 5m, dot-netty.tcp.connection-timeout = 5m }";
 
-    private readonly List<ExtendedActorSystem> _systems = [];
-    private readonly ConcurrentQueue<AssociationEvent> _events = [];
+    private readonly Recorder<AssociationEvent> _events = [];
 
     public enum Second
     {
@@ -92,8 +90,8 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
             akka.remote.transport-failure-detector.heartbeat-interval = 500ms
             """);
         var node = Start("cluster", hasOurTransport, Patient);
-        CollectEventsOf(node);
-        CollectEventsOf(peer);
+        _events.Listen(node);
+        _events.Listen(peer);
         Consensus.Get(node);
 
         // Akka.Cluster quarantines the address when it removes the peer's predecessor.
@@ -120,7 +118,7 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         var predecessor = Start("remote", hasOurTransport: false, behindFront);
         var peer = Start("remote", hasOurTransport: false, $"{behindFront}akka.remote.dot-netty.tcp.port = {port}");
         var node = Start("cluster", hasOurTransport, Patient);
-        CollectEventsOf(peer);
+        _events.Listen(peer);
         await predecessor.ActorSelection($"{node.Provider.DefaultAddress}/user").ResolveOne(Patience);
         var manager = (ActorRefWithCell)node.SystemGuardian.GetChild(["endpointManager"]);
         var formerEndpoint = Assert.Single(manager.Children);
@@ -155,10 +153,6 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         Assert.Equal(monitors, guardian.Children.Cast<ActorRefWithCell>().Count(c => c.Underlying.Props.Type == typeof(ConnectionMonitor)));
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => Task.WhenAll(_systems.Select(LocalGroup.AbortAsync));
-
     private static async Task UntilRespondsAsync(ActorSystem node, ExtendedActorSystem peer)
     {
         var answers = new ConcurrentQueue<ActorIdentity>();
@@ -180,30 +174,23 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         await Task.WhenAny(one.CopyToAsync(other), other.CopyToAsync(one));
     }
 
-    private void CollectEventsOf(ActorSystem system) =>
-        system.EventStream.Subscribe<AssociationEvent>(system.ActorOf(Props.Create(() => new Collector<AssociationEvent>(_events))));
-
     private bool IsClosed(ExtendedActorSystem peer) =>
         _events.Any(e => e is DisassociatedEvent { IsInbound: false } && e.RemoteAddress == peer.Provider.DefaultAddress);
 
-    private ExtendedActorSystem Start(string provider, bool hasOurTransport = true, string settings = "")
-    {
-        var system = (ExtendedActorSystem)ActorSystem.Create("crossed", ConfigurationFactory.ParseString($$"""
+    private ExtendedActorSystem Start(string provider, bool hasOurTransport = true, string settings = "") =>
+        (ExtendedActorSystem)StartSystem("crossed", ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = {{provider}} }
             akka.coordinated-shutdown.run-by-clr-shutdown-hook = off
             akka.remote.retry-gate-closed-for = 1s
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
             {{settings}}
             """).WithFallback(hasOurTransport ? Consensus.ThreadsConfig() : Config.Empty));
-        _systems.Add(system);
-        return system;
-    }
 
     private async Task<ExtendedActorSystem> StartNodeAsync(bool hasOurTransport, ExtendedActorSystem[] seeds)
     {
         var addresses = string.Join(", ", seeds.Select(seed => $"\"{seed.Provider.DefaultAddress}\""));
         var node = Start("cluster", hasOurTransport, $"akka.cluster.seed-nodes = [{addresses}]");
-        CollectEventsOf(node);
+        _events.Listen(node);
         foreach (var seed in seeds)
             await UntilRespondsAsync(node, seed);
         return node;

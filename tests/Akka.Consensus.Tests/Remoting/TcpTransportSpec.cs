@@ -12,23 +12,13 @@ using Xunit;
 namespace Akka.Consensus.Tests.Remoting;
 
 /// <summary>Remoting over connections with dedicated threads.</summary>
-public sealed class TcpTransportSpec : IAsyncLifetime
+public sealed class TcpTransportSpec : TestBed
 {
     private const string Ours = "akka.remote.dot-netty.tcp.transport-class = \"Akka.Consensus.Remoting.TcpTransport, Akka.Consensus\"\n";
     private const string Akkas =
         "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"\n";
 
     private const string BigEndian = "akka.remote.dot-netty.tcp.byte-order = big-endian\n";
-
-    private readonly List<ActorSystem> _systems = [];
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        foreach (var system in _systems)
-            await system.Terminate();
-    }
 
     [Theory(DisplayName = "Small and large messages should arrive in order, also with Akka's own transport at either end")]
     [InlineData(Ours, Ours)]
@@ -77,7 +67,6 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         await here.ActorSelection($"{address}/system").ResolveOne(Patience);
         await there.Terminate().WaitAsync(Patience);
 
-        _systems.Remove(there);
         Start(Ours, address.Port!.Value);
 
         using var patience = new CancellationTokenSource(Patience);
@@ -90,15 +79,13 @@ public sealed class TcpTransportSpec : IAsyncLifetime
     public async Task Who_speaks_something_else_should_be_cut_off()
     {
         var (here, there) = (Start(Ours), Start(Ours));
-        var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var log = here.ActorOf(Props.Create(() => new Warnings(warned)));
-        here.EventStream.Subscribe(log, typeof(Warning));
+        var log = new RecordedLog(here);
         using var stranger = new TcpClient("127.0.0.1", AddressOf(here).Port!.Value);
 
         await stranger.GetStream().WriteAsync("hello, who is there?\r\n"u8.ToArray());
 
         Assert.Equal(0, await stranger.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(Patience));
-        Assert.Matches("Closed the connection .*frame", await warned.Task.WaitAsync(Patience));
+        Assert.Matches("Closed the connection .*frame", await log.FirstAsync<Warning>("Closed the connection"));
         await there.ActorSelection($"{AddressOf(here)}/system").ResolveOne(Patience);
     }
 
@@ -250,9 +237,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
               remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}}, tcp-reuse-addr = off }
             }
             """);
-        var system = ActorSystem.Create("remoting", config.WithFallback(Consensus.ThreadsConfig()));
-        _systems.Add(system);
-        return system;
+        return StartSystem("remoting", config.WithFallback(Consensus.ThreadsConfig()));
     }
 
     private sealed class Recorder : ReceiveActor
@@ -268,14 +253,5 @@ public sealed class TcpTransportSpec : IAsyncLifetime
     private sealed class HandleEvents : List<IHandleEvent>, IHandleEventListener
     {
         public void Notify(IHandleEvent ev) => Add(ev);
-    }
-
-    private sealed class Warnings : ReceiveActor
-    {
-        public Warnings(TaskCompletionSource<string> warned) => Receive<Warning>(warning =>
-        {
-            if ($"{warning.Message}".Contains("Closed the connection", StringComparison.Ordinal))
-                warned.TrySetResult($"{warning.Message}");
-        });
     }
 }

@@ -12,12 +12,8 @@ using Refusal = Akka.Consensus.Replication.Wire.Refusal;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>With atomic commit, a copy that has lost its journal must not be mistaken for one that has seen no write.</summary>
-public sealed class LostDiskSpec : IDisposable
+public sealed class LostDiskSpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     [Fact(DisplayName = "A copy that has lost its disk should neither abort nor vote on a transaction in which it may have voted yes")]
     public async Task It_should_not_abort_what_it_has_forgotten()
     {
@@ -79,7 +75,7 @@ public sealed class LostDiskSpec : IDisposable
         var store = ConfigurationFactory.ParseString($$"""
             akka.persistence.snapshot-store {
               plugin = "akka.persistence.snapshot-store.sql"
-              sql { connection-string = {{Quoted($"Data Source={Path.Combine(_folder, "snapshots.db")};Pooling=false")}}
+              sql { connection-string = {{Quoted($"Data Source={Path.Combine(Folder, "snapshots.db")};Pooling=false")}}
                     provider-name = "SQLite.MS" }
             }
             """).WithFallback(SqlPersistence.DefaultConfiguration);
@@ -104,7 +100,7 @@ public sealed class LostDiskSpec : IDisposable
     [Fact(DisplayName = "Without a snapshot store, a copy should not need the folder of Akka's default store")]
     public async Task A_copy_should_not_need_the_default_snapshot_store()
     {
-        var snapshots = Path.Combine(_folder, "snapshots");
+        var snapshots = Path.Combine(Folder, "snapshots");
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase", voters: 1,
             config: ConfigurationFactory.ParseString($"akka.persistence.snapshot-store.local.dir = {Quoted(snapshots)}"));
 

@@ -1,9 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Akka.Actor;
 using Akka.Consensus.Replication;
 using Akka.Consensus.TestKit;
-using Akka.Event;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
@@ -79,17 +77,12 @@ public sealed class UnreadableValueSpec
     public async Task A_mirror_should_log_a_key_by_default_and_limit_its_warnings()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = paxos", voters: 1, config: "akka.loglevel = WARNING");
-        using var inbox = Inbox.Create(cluster.System(0));
-        cluster.System(0).EventStream.Subscribe<Warning>(inbox.Receiver);
+        var lines = new RecordedLog(cluster.System(0)).Warnings;
         await cluster[0].TransactAsync([], [.. Enumerable.Range(0, 50).Select(i => new KeyValue($"host-{i}", default))], Patience);
 
         Assert.Empty(await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync("")));
         Assert.Empty(await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync("")));
 
-        cluster.System(0).EventStream.Publish(new Warning("spec", GetType(), "end"));
-        List<string> lines = [];
-        while (lines is not [.., "end"])
-            lines.Add($"{((Warning)await inbox.ReceiveAsync(Patience)).Message}");
         Assert.Single(lines, line => line.Contains("'accounts' leaves out the key 'host-0'", StringComparison.Ordinal));
         Assert.InRange(lines.Count(line => line.Contains("leaves out", StringComparison.Ordinal)), 2, 25);
     }

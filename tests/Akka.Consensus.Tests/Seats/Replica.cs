@@ -1,9 +1,7 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
@@ -16,20 +14,19 @@ namespace Akka.Consensus.Tests.Seats;
 /// <summary>An application with a seat, on a new port and in a new folder.</summary>
 internal sealed class Replica : IAsyncDisposable
 {
-    private readonly ConcurrentQueue<string> _log = new();
     private readonly IHost _host;
     private Task? _stopping;
 
     private Replica(Action<AkkaConfigurationBuilder> persistence, string folder, string settings) => _host = TestHost.Create(akka =>
     {
-        persistence(akka.WithActors((system, _) => Record(system)).WithRemoting("127.0.0.1", 0).WithClustering());
+        persistence(akka.WithRemoting("127.0.0.1", 0).WithClustering());
 
         // No test can wait for this takeover, so one that passes has not needed it.
-        akka.AddHocon($$"""
-            akka { loglevel = WARNING, loggers = [], stdout-loglevel = OFF }
+        akka.AddHocon(TestBed.Silent + TestBed.LongTimeouts + $$"""
+            akka.loglevel = WARNING
             akka.cluster { {{TestCluster.Swift}} }
             akka.consensus.seats.takeover-wait = 1h
-            akka.consensus { client.session-ttl = 1m, client.request-timeout = 1m, {{settings}} }
+            akka.consensus { client.request-timeout = 1m, {{settings}} }
             """, HoconAddMode.Prepend);
         akka.WithConsensus(new ConsensusOptions { InDatabase = true, DataDirectory = folder }).WithConsensusReadinessCheck();
     });
@@ -43,7 +40,7 @@ internal sealed class Replica : IAsyncDisposable
     public IReplicatedLocks Locks => ReplicatedLocks.Get(System);
 
     /// <summary>The warnings and errors.</summary>
-    public IEnumerable<string> Log => _log;
+    public IEnumerable<string> Log => _host.Log().Lines(e => e is Warning or Error);
 
     public static Task<Replica> StartAsync(Action<AkkaConfigurationBuilder> persistence, string folder, string settings) =>
         Task.Factory.StartNew(async () =>
@@ -75,17 +72,5 @@ internal sealed class Replica : IAsyncDisposable
         await _host.StopAsync();
         await journal.Closed.WaitAsync(Patience);
         _host.Dispose();
-    }
-
-    private void Record(ActorSystem system)
-    {
-        var recorder = system.ActorOf(Props.Create(() => new Recorder(_log)));
-        system.EventStream.Subscribe(recorder, typeof(Warning));
-        system.EventStream.Subscribe(recorder, typeof(Error));
-    }
-
-    private sealed class Recorder(ConcurrentQueue<string> log) : UntypedActor
-    {
-        protected override void OnReceive(object message) => log.Enqueue($"{((LogEvent)message).Message}");
     }
 }

@@ -11,13 +11,11 @@ using Xunit;
 namespace Akka.Consensus.Tests.Seats;
 
 /// <summary>Applications whose voters have seats in any database.</summary>
-public abstract class SeatSpec : IAsyncLifetime
+public abstract class SeatSpec : TestBed
 {
     protected const string OfAcceptor = "persistence_id LIKE '%#seat-0.%/default-acceptor'";
 
     private readonly List<Replica> _replicas = [];
-
-    protected string Root { get; } = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     protected abstract string Provider { get; }
 
@@ -99,12 +97,10 @@ public abstract class SeatSpec : IAsyncLifetime
         AllowInserts();
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public virtual async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
         await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
-        Directory.Delete(Root, recursive: true);
+        await base.DisposeAsync();
     }
 
     internal async Task<Replica> StartAsync(string settings = "", Action<AkkaConfigurationBuilder>? persistence = null,
@@ -112,7 +108,7 @@ public abstract class SeatSpec : IAsyncLifetime
     {
         var replica = await Replica.StartAsync(
             persistence ?? (akka => akka.WithSqlPersistence(Connection, Provider, autoInitialize: CreatesTables)),
-            folder ?? Path.Combine(Root, Guid.NewGuid().ToString("N")), settings);
+            folder ?? Path.Combine(Folder, Guid.NewGuid().ToString("N")), settings);
         lock (_replicas)
             _replicas.Add(replica);
         return replica;

@@ -31,7 +31,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         const string Short = "seats.takeover-wait = 10s";
         var original = await StartAsync(Short);
         await original.DecideAsync("first");
-        Execute($"VACUUM INTO '{Root}/copy.db'");
+        Execute($"VACUUM INTO '{Folder}/copy.db'");
         var token = await original.TokenAsync();
 
         var copy = await StartAsync(Short, akka => akka.WithSqlPersistence(ConnectionTo("copy"), Provider));
@@ -86,7 +86,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         await first.TokenAsync();
         Configuration.Config settings = $$"""
             akka { loglevel = OFF, actor.provider = cluster, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
-            akka.consensus { in-database = on, data-dir = {{Quoted(Root)}} }
+            akka.consensus { in-database = on, data-dir = {{Quoted(Folder)}} }
             """;
 
         var other = Actor.ActorSystem.Create("billing",
@@ -128,7 +128,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         await replica.TokenAsync();
 
         Assert.NotEqual(0L, Execute($"SELECT count(*) FROM journal WHERE {OfAcceptor}"));
-        Assert.False(File.Exists($"{Root}/events.db"));
+        Assert.False(File.Exists($"{Folder}/events.db"));
     }
 
     [Fact]
@@ -196,7 +196,7 @@ public sealed class SqliteSeatSpec : SeatSpec
     [Trait("Tier", "gate")]
     public async Task A_group_on_disks_should_move_in_only_by_its_backup()
     {
-        var (folder, file) = (Path.Combine(Root, "disk"), Path.Combine(Root, "backup"));
+        var (folder, file) = (Path.Combine(Folder, "disk"), Path.Combine(Folder, "backup"));
         await using (var voter = new SoleVoter(folder))
         {
             await voter.LockOnceAsync();
@@ -218,7 +218,7 @@ public sealed class SqliteSeatSpec : SeatSpec
     [Trait("Tier", "gate")]
     public async Task A_backup_of_seats_should_be_restored_onto_a_disk_with_the_format_of_disks()
     {
-        var (folder, file) = (Path.Combine(Root, "disk"), Path.Combine(Root, "backup"));
+        var (folder, file) = (Path.Combine(Folder, "disk"), Path.Combine(Folder, "backup"));
         await using (var replica = await StartAsync())
         {
             await replica.TokenAsync();
@@ -281,7 +281,7 @@ public sealed class SqliteSeatSpec : SeatSpec
     public async Task A_wrong_setting_should_be_refused_before_the_database_is_used(string settings, string remedy)
     {
         Assert.Contains(remedy, (await Assert.ThrowsAsync<ConsensusConfigurationException>(() => StartAsync(settings))).Message);
-        Assert.Empty(Directory.GetFileSystemEntries(Root));
+        Assert.Empty(Directory.GetFileSystemEntries(Folder));
     }
 
     [Fact]
@@ -309,5 +309,5 @@ public sealed class SqliteSeatSpec : SeatSpec
         Execute(refusal.Message[refusal.Message.IndexOf("CREATE", StringComparison.Ordinal)..]);
     }
 
-    private string ConnectionTo(string name) => $"Data Source={Root}/{name}.db";
+    private string ConnectionTo(string name) => $"Data Source={Folder}/{name}.db";
 }

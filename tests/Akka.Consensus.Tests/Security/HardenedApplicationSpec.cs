@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Remote;

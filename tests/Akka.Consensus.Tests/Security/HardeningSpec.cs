@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Remote.Hosting;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Security;
-using Akka.Event;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Security;
@@ -25,27 +24,19 @@ public sealed class PrintableSpec
     {
         using var system = ActorSystem.Create("log",
             ConfigurationFactory.ParseString("akka { loglevel = INFO, stdout-loglevel = OFF, loggers = [] }"));
-        var logged = new List<string>();
-        var recorder = system.ActorOf(Props.Create(() => new Recorder(logged)));
-        system.EventStream.Subscribe(recorder, typeof(LogEvent));
+        var logged = new RecordedLog(system);
 
         system.Log.Info("{0} leads", "a\nforged");
         system.Log.Warning("{0} and {1}", 1, new NodeName("b\r\nforged"));
         system.Log.Error(new InvalidOperationException("x"), "{0}", "c\u001b[31m");
-        await recorder.GracefulStop(TimeSpan.FromMinutes(1));
+        var lines = logged.Lines(_ => true).ToList();
         await system.Terminate();
 
-        Assert.Equal(["a\uFFFDforged leads", "1 and b\uFFFD\uFFFDforged", "c\uFFFD[31m"],
-            logged.Where(l => !l.Contains("Shutdown", StringComparison.Ordinal)));
+        Assert.Equal(["a\uFFFDforged leads", "1 and b\uFFFD\uFFFDforged", "c\uFFFD[31m"], lines);
     }
 
     private sealed record NodeName(string Value)
     {
         public override string ToString() => Value;
-    }
-
-    private sealed class Recorder : ReceiveActor
-    {
-        public Recorder(List<string> logged) => Receive<LogEvent>(e => logged.Add($"{e.Message}"));
     }
 }

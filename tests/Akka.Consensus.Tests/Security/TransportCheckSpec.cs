@@ -5,7 +5,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Remoting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Remote.Transport.DotNetty;

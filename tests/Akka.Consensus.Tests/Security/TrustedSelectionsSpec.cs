@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Tools.Client;
@@ -7,20 +6,17 @@ using Akka.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Replication.Masters;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Tests.Replication;
 using Akka.DistributedData;
-using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Google.Protobuf;
-using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Security;
 
 /// <summary>Which actor selections a hardened node accepts without being told to, and what it logs about the others.</summary>
-public sealed class TrustedSelectionsSpec : IAsyncLifetime
+public sealed class TrustedSelectionsSpec : TestBed
 {
     private const string Quick = """
         akka.cluster {
@@ -28,8 +24,6 @@ public sealed class TrustedSelectionsSpec : IAsyncLifetime
           distributed-data.gossip-interval = 100ms
         }
         """;
-
-    private readonly List<IHost> _hosts = [];
 
     [Theory]
     [InlineData("")]
@@ -80,9 +74,8 @@ public sealed class TrustedSelectionsSpec : IAsyncLifetime
     public async Task A_blocked_path_should_be_named_once_and_the_warnings_should_be_limited()
     {
         var (node, other) = (await StartAsync("akka.loglevel = WARNING"), await StartAsync());
-        var warnings = new ConcurrentQueue<string>();
-        var listener = node.ActorOf(Props.Create(() => new Listener(warnings)), "orders");
-        node.EventStream.Subscribe<Warning>(listener);
+        var warnings = new RecordedLog(node).Warnings;
+        node.ActorOf(Props.Empty, "orders");
         Consensus.Get(node);
         var patterns = Enumerable.Range(0, 200).Select(i => $"/user/{i}*").ToList();
         string[] paths = ["/user/orders", "/user/orders", "/user/not-started", "/system/consensus", .. patterns];
@@ -90,19 +83,10 @@ public sealed class TrustedSelectionsSpec : IAsyncLifetime
         foreach (var path in paths)
             other.ActorSelection(AddressOf(node) + path).Tell("hello");
 
-        // Each response comes after the earlier messages on its way.
+        // The response comes after the earlier messages on its way.
         await other.ActorSelection($"{AddressOf(node)}/system/remote-watcher").ResolveOne(Patience);
-        await listener.Ask<ActorIdentity>(new Identify(0), Patience);
         var named = warnings.Where(w => w.Contains("trusted-selection-paths", StringComparison.Ordinal)).Select(w => w.Split('"')[1]);
         Assert.Equal(["/user/orders", .. patterns.Take(99)], named);
-    }
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAsync((ExtendedActorSystem)host.System())));
-        _hosts.ForEach(host => host.Dispose());
     }
 
     private static Address AddressOf(ActorSystem system) => Cluster.Cluster.Get(system).SelfAddress;
@@ -114,13 +98,7 @@ public sealed class TrustedSelectionsSpec : IAsyncLifetime
             .WithRemoting("127.0.0.1", 0)
             .WithClustering()
             .WithHardenedSerialization());
-        _hosts.Add(host);
-        await host.StartAsync();
+        await StartHostAsync(host);
         return host.System();
-    }
-
-    private sealed class Listener : ReceiveActor
-    {
-        public Listener(ConcurrentQueue<string> warnings) => Receive<Warning>(warning => warnings.Enqueue($"{warning.Message}"));
     }
 }

@@ -8,7 +8,6 @@ using Akka.Configuration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Fencing;
 using Akka.Dispatch.SysMsg;
-using Akka.Event;
 using Akka.Serialization;
 using Xunit;
 
@@ -17,12 +16,9 @@ namespace Akka.Consensus.Tests.Security;
 /// <summary>
 /// What Akka allows a process outside the cluster to do, on a voter with Akka's defaults and on one with the configuration of `node`.
 /// </summary>
-public sealed class UntrustedModeSpec : IDisposable
+public sealed class UntrustedModeSpec : TestBed
 {
     private const string Acceptor = "/system/consensus/default-roles/acceptor";
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-    private readonly List<ActorSystem> _systems = [];
 
     [Theory(DisplayName = "A remote PoisonPill should stop no supervisor in untrusted mode; by default the stopped one is restarted")]
     [InlineData(false)]
@@ -30,7 +26,7 @@ public sealed class UntrustedModeSpec : IDisposable
     public async Task A_poison_pill_from_outside_should_end_no_supervisor_in_untrusted_mode(bool isUntrusted)
     {
         var (voter, attacker) = (await VoterAsync(isUntrusted), Start("attacker", "akka.actor.provider = remote"));
-        var said = Errors(voter);
+        var said = new RecordedLog(voter).Errors;
         voter.ActorOf(Props.Create(() => new Echo()), "echo");
 
         Remote(attacker, voter, Acceptor).Tell(PoisonPill.Instance);
@@ -193,7 +189,7 @@ public sealed class UntrustedModeSpec : IDisposable
     public async Task What_was_stopped_and_must_not_be_should_be_noticed()
     {
         var voter = await VoterAsync(isUntrusted: false);
-        var said = Errors(voter);
+        var said = new RecordedLog(voter).Errors;
 
         voter.ActorSelection("/system/consensus/default").Tell(PoisonPill.Instance);
         await UntilAsync(() => said.Any(e => e.Contains("/system/consensus/default-roles was stopped unexpectedly",
@@ -222,12 +218,6 @@ public sealed class UntrustedModeSpec : IDisposable
             screen => Assert.Equal(screen.Value.GetString(), serializers.GetString($"akka.actor.serializers.{screen.Key}")));
     }
 
-    public void Dispose()
-    {
-        Task.WaitAll([.. _systems.Select(s => s.Terminate())], Patience);
-        Directory.Delete(_folder, recursive: true);
-    }
-
     private static Task<string> ShippedAsync(string name) => File.ReadAllTextAsync(Path.Combine(Repository.Root, "hocon", $"{name}.conf"));
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
@@ -235,18 +225,10 @@ public sealed class UntrustedModeSpec : IDisposable
     private static IActorRef Remote(ActorSystem from, ActorSystem to, string path) =>
         ((ExtendedActorSystem)from).Provider.ResolveActorRef(AddressOf(to) + path);
 
-    /// <summary>Collects the errors that a process logs from now on.</summary>
-    private static ConcurrentQueue<string> Errors(ActorSystem system)
-    {
-        var errors = new ConcurrentQueue<string>();
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new ErrorListener(errors))), typeof(Error));
-        return errors;
-    }
-
     /// <summary>A cluster of one voter.</summary>
     private async Task<ActorSystem> VoterAsync(bool isUntrusted)
     {
-        var data = Path.Combine(_folder, $"node-{_systems.Count}").Replace("\\", "/", StringComparison.Ordinal);
+        var data = Path.Combine(Folder, $"{Guid.NewGuid():N}");
         var voter = Start("consensus", $$"""
             akka {
               actor.provider = cluster
@@ -263,7 +245,7 @@ public sealed class UntrustedModeSpec : IDisposable
     private ActorSystem Start(string name, string config, bool isUntrusted = false, Config? trusted = null)
     {
         var shipped = isUntrusted ? File.ReadAllText(Path.Combine(Repository.Root, "hocon", "remote.conf")) : "";
-        var system = ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
+        return StartSystem(name, ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
               stdout-loglevel = OFF
@@ -272,8 +254,6 @@ public sealed class UntrustedModeSpec : IDisposable
               coordinated-shutdown.run-by-clr-shutdown-hook = off
             }
             """).WithFallback(ConfigurationFactory.ParseString(config)).WithFallback(trusted ?? ConfigurationFactory.ParseString(shipped)));
-        _systems.Add(system);
-        return system;
     }
 
     /// <summary>Joins another process to the cluster with the role of a voter.</summary>
@@ -329,11 +309,6 @@ public sealed class UntrustedModeSpec : IDisposable
             if (message is string)
                 heard.TrySetResult(message);
         }
-    }
-
-    private sealed class ErrorListener(ConcurrentQueue<string> errors) : UntypedActor
-    {
-        protected override void OnReceive(object message) => errors.Enqueue($"{((Error)message).Message}");
     }
 
     /// <summary>Records the name with which it was created.</summary>

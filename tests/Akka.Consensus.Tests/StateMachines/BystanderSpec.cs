@@ -6,12 +6,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.StateMachines;
 
 /// <summary>State machines that misbehave, beside locks.</summary>
-public sealed class BystanderSpec : IDisposable
+public sealed class BystanderSpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     [Fact(DisplayName = "While a command does not return, locks and a change of leader should work, and then it should count once")]
     public async Task A_blocked_state_machine_should_not_delay_locks()
     {
@@ -47,7 +43,7 @@ public sealed class BystanderSpec : IDisposable
     public async Task A_state_that_cannot_be_saved_should_lose_nothing()
     {
         var settings = $"{Registering<Quotient>("quotient")}, snapshot-interval = 10, log-tail = 1, trim-interval = 1";
-        await using (var voter = new SoleVoter(_folder, settings))
+        await using (var voter = new SoleVoter(Folder, settings))
         {
             voter.Restarts.AreExpected = true;
             await UntilRunningAsync(voter.System);
@@ -58,7 +54,7 @@ public sealed class BystanderSpec : IDisposable
             Assert.False((await ((ReplicatedLocks)ReplicatedLocks.Get(voter.System)).Client.StatusAsync(Patience, default)).CannotSnapshot);
         }
 
-        await using var again = new SoleVoter(_folder, settings);
+        await using var again = new SoleVoter(Folder, settings);
         again.Restarts.AreExpected = true;
         Assert.Equal("Infinity", await Of(again).ApplyAsync(4, Patience));
         await UntilAsync(() => again.Consensus.View.Machines is [{ Condition: StateMachineCondition.Running, Bytes: > 0, Backlog: 0 }]);
@@ -70,7 +66,7 @@ public sealed class BystanderSpec : IDisposable
     [Fact(DisplayName = "A command for which no voter has the memory should fail when it is skipped, and the next one succeed")]
     public async Task A_command_should_not_halt_the_voters()
     {
-        await using var voter = new SoleVoter(_folder, Registering<Allocator>("allocator"));
+        await using var voter = new SoleVoter(Folder, Registering<Allocator>("allocator"));
         voter.Restarts.AreExpected = true;
         await UntilRunningAsync(voter.System);
         var allocator = ReplicatedStateMachines.Get(voter.System).Get<int, int>("allocator");

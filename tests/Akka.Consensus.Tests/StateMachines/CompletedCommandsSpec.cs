@@ -5,13 +5,9 @@ using Xunit;
 namespace Akka.Consensus.Tests.StateMachines;
 
 /// <summary>What a restarted node knows about the commands that it has completed.</summary>
-public sealed class CompletedCommandsSpec : IDisposable
+public sealed class CompletedCommandsSpec : TestBed
 {
     private static readonly Guid Boot = new(1, 0, 0, new byte[8]);
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
     [InlineData(null, 9)]
@@ -57,5 +53,5 @@ public sealed class CompletedCommandsSpec : IDisposable
         return new MachineAdapter(new Counter(), mark).CompletedAtMost?.Value;
     }
 
-    private CrashMark Open(Guid boot) => CrashMark.Open(Path.Combine(_folder, "mark"), build: Guid.Empty, boot);
+    private CrashMark Open(Guid boot) => CrashMark.Open(Path.Combine(Folder, "mark"), build: Guid.Empty, boot);
 }

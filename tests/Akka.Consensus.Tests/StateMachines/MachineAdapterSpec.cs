@@ -6,17 +6,13 @@ using Xunit;
 namespace Akka.Consensus.Tests.StateMachines;
 
 /// <summary>What surrounds each call of an application's state machine.</summary>
-public sealed class MachineAdapterSpec : IDisposable
+public sealed class MachineAdapterSpec : TestBed
 {
     private const long Fatal = 7;
 
     private static readonly Guid Build = new(1, 0, 0, new byte[8]);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    private string MarkFile => Path.Combine(_folder, "mark");
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    private string MarkFile => Path.Combine(Folder, "mark");
 
     [Fact(DisplayName = "An immutable state should be serialized only when it is saved, as it was when it was captured")]
     public void An_immutable_state_should_be_saved_later()
@@ -116,13 +112,13 @@ public sealed class MachineAdapterSpec : IDisposable
     [Fact(DisplayName = "A state machine that is created after the end of its node should leave the data directory alone")]
     public async Task A_late_machine_should_create_no_mark()
     {
-        var voter = new Journal.SoleVoter(_folder);
+        var voter = new Journal.SoleVoter(Folder);
         await voter.LockOnceAsync();
         await voter.DisposeAsync();
 
-        CrashMark.Open(voter.System, _folder, "late", Build)?.Dispose();
+        CrashMark.Open(voter.System, Folder, "late", Build)?.Dispose();
 
-        Assert.Empty(Directory.GetFiles(_folder, "applying-*"));
+        Assert.Empty(Directory.GetFiles(Folder, "applying-*"));
     }
 
     /// <summary>Leaves the file as a process does that ends during a command.</summary>

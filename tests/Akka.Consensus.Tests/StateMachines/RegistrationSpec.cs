@@ -7,24 +7,20 @@ using Xunit;
 namespace Akka.Consensus.Tests.StateMachines;
 
 /// <summary>How state machines are registered, and what happens to a voter that lacks one.</summary>
-public sealed class RegistrationSpec : IDisposable
+public sealed class RegistrationSpec : TestBed
 {
     private static readonly string Counter = $"state-machines.counter = \"{typeof(Samples.Counter).AssemblyQualifiedName}\"";
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(DisplayName = "The manual's counter should count; a voter without it should serve locks, say what to do, and resume with it")]
     public async Task The_counter_should_count_as_long_as_it_is_registered()
     {
-        await using (var voter = new SoleVoter(_folder, Counter))
+        await using (var voter = new SoleVoter(Folder, Counter))
         {
             await UntilAsync(() => voter.Consensus.View.Machines is [{ VersionInEffect: > 0 }]);
             Assert.Equal((1, 1), await Samples.CountAsync(voter.System, CancellationToken.None));
         }
 
-        await using (var lacking = new SoleVoter(_folder, "client.request-timeout = 500ms"))
+        await using (var lacking = new SoleVoter(Folder, "client.request-timeout = 500ms"))
         {
             Assert.Matches("Register .*Counter as 'counter'", await lacking.Restarts.ExpectAsync());
             await lacking.LockOnceAsync();
@@ -33,7 +29,7 @@ public sealed class RegistrationSpec : IDisposable
             Assert.Contains("'counter' is unavailable", refused.Message, StringComparison.Ordinal);
         }
 
-        await using (var voter = new SoleVoter(_folder, Counter))
+        await using (var voter = new SoleVoter(Folder, Counter))
         {
             await voter.LockOnceAsync();
             Assert.Equal((2, 2), await Samples.CountAsync(voter.System, CancellationToken.None));
@@ -43,7 +39,7 @@ public sealed class RegistrationSpec : IDisposable
     [Fact(DisplayName = "An unregistered state machine should be rejected by name, and oversized input at the call")]
     public async Task What_cannot_be_done_should_be_refused()
     {
-        await using var voter = new SoleVoter(_folder, $"{Counter}, client.request-timeout = 500ms");
+        await using var voter = new SoleVoter(Folder, $"{Counter}, client.request-timeout = 500ms");
         await UntilAsync(() => voter.Consensus.View.Machines is [{ VersionInEffect: > 0 }]);
         var machines = ReplicatedStateMachines.Get(voter.System);
 

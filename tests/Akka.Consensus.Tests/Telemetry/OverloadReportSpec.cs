@@ -1,9 +1,7 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.TestKit;
 using Akka.Consensus.Tests.Transactions;
 using Akka.Consensus.Transactions;
-using Akka.Event;
 using Akka.Hosting;
 using Xunit;
 
@@ -24,9 +22,8 @@ public sealed class OverloadReportSpec
             Voters = 1,
             ConfigureAkka = (_, akka) => akka.AddHocon(Settings, HoconAddMode.Prepend),
         });
-        var (system, warnings) = (cluster[cluster.Roles[0]].System, new ConcurrentQueue<string>());
-        var recorder = system.ActorOf(Props.Create<WarningRecorder>(warnings));
-        system.EventStream.Subscribe(recorder, typeof(Warning));
+        var system = cluster[cluster.Roles[0]].System;
+        var warnings = new RecordedLog(system).Warnings;
         var gate = system.ActorOf(Props.Create<Gate>("busy"));
         using var cancellation = new CancellationTokenSource();
         var first = Begin("first").ExecuteAsync(Patience, cancellation.Token);
@@ -40,7 +37,6 @@ public sealed class OverloadReportSpec
         Assert.All(outcomes, outcome => Assert.Equal(AbortKind.Overloaded, Assert.IsType<Aborted>(outcome).Kind));
         Assert.All(calls, call => Assert.Null(call.Begun));
         Assert.Equal(5, recording.Sum("akka.consensus.transactions.overloaded"));
-        await recorder.Ask<ActorIdentity>(new Identify(1), Patience);
         Assert.Single(warnings, warning => warning.Contains("refused for overload", StringComparison.Ordinal));
 
         IAtomicTransaction Begin(string id)
@@ -49,10 +45,5 @@ public sealed class OverloadReportSpec
             transaction.Enlist(gate, "work");
             return transaction;
         }
-    }
-
-    private sealed class WarningRecorder(ConcurrentQueue<string> warnings) : UntypedActor
-    {
-        protected override void OnReceive(object message) => warnings.Enqueue($"{((Warning)message).Message}");
     }
 }

@@ -33,8 +33,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
     [Fact(DisplayName = "A callback on the Lost token that throws should be logged, and the other callbacks should run")]
     public async Task A_callback_that_throws_should_be_logged()
     {
-        using var errors = Inbox.Create(Process);
-        Process.EventStream.Subscribe(errors.Receiver, typeof(Error));
+        var errors = new Recorder<Error>().Listen(Process);
         var held = await Locks.Get("callbacks").AcquireAsync(Patience);
         var called = Enumerable.Range(0, 3).Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))
             .ToList();
@@ -50,8 +49,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
         Assert.True(await Locks.ForceReleaseAsync("callbacks", held.Token, "me", Patience));
 
         await Task.WhenAll(called.Select(c => c.Task)).WaitAsync(Patience);
-        for (var i = 0; i < called.Count; i++)
-            Assert.IsType<FormatException>(((Error)await errors.ReceiveAsync(Patience)).Cause);
+        Assert.All(await errors.TakeAsync(called.Count), error => Assert.IsType<FormatException>(error.Cause));
         await using var next = await Locks.Get("callbacks").AcquireAsync(Patience);
     }
 
@@ -74,8 +72,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
     [Fact(DisplayName = "Metric and activity listeners that throw should be logged, and not affect any lock")]
     public async Task Listeners_that_throw_should_cost_nobody_a_lock()
     {
-        using var errors = Inbox.Create(Process);
-        Process.EventStream.Subscribe(errors.Receiver, typeof(Error));
+        var errors = new Recorder<Error>().Listen(Process);
         using var meters = Throwing();
         using var activities = new ActivityListener
         {
@@ -97,7 +94,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
 
         activities.Sample = (ref ActivityCreationOptions<ActivityContext> _) => throw new FormatException("thrown by a listener");
         await using var last = await Locks.Get("listeners").AcquireAsync(Patience);
-        Assert.IsType<FormatException>(((Error)await errors.ReceiveAsync(Patience)).Cause);
+        Assert.IsType<FormatException>((await errors.FirstAsync()).Cause);
     }
 
     [Fact(DisplayName = "A listener that throws when an instrument is published should not break the instrument for others")]

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
@@ -6,7 +5,6 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.TestKit;
 using Akka.Consensus.Transactions;
-using Akka.Event;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
@@ -15,7 +13,7 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>A call for an entity that cannot start fails with the cause, and the voters then leave that entity alone.</summary>
 public sealed class BrokenEntitySpec : IAsyncLifetime
 {
-    private readonly ConcurrentQueue<string> _errors = new();
+    private readonly RecordedLog _log = new();
     private ConsensusTestCluster _cluster = null!;
     private ActorSystem _system = null!;
     private IActorRef _region = null!;
@@ -25,7 +23,7 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
     {
         _cluster = await ConsensusTestCluster.StartAsync(new() { Voters = 1 });
         _system = _cluster[_cluster.Roles[0]].System;
-        _system.EventStream.Subscribe(_system.ActorOf(Props.Create<ErrorRecorder>(_errors)), typeof(Error));
+        _log.Events.Listen(_system);
 
         // A failure of the factory restarts the whole shard, so each entity has its own.
         _region = await ClusterSharding.Get(_system)
@@ -84,7 +82,7 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
         await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
-        Assert.Single(_errors, error => error.Contains("replaying", StringComparison.Ordinal));
+        Assert.Single(_log.Errors, error => error.Contains("replaying", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -204,11 +202,6 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
         public override string? EntityId(object message) => null;
 
         public override string ShardId(string entityId, object? messageHint = null) => entityId;
-    }
-
-    private sealed class ErrorRecorder(ConcurrentQueue<string> errors) : UntypedActor
-    {
-        protected override void OnReceive(object message) => errors.Enqueue($"{((Error)message).Message}");
     }
 
     private sealed class SqlFailure(string? state) : DbException("The database has refused.")

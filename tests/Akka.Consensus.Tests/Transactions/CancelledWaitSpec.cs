@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Locks;
@@ -19,13 +18,9 @@ public sealed class CancelledWaitSpec
     public async Task A_cancelled_wait_should_make_room(string question)
     {
         // No node responds: the process knows of a voter but never hears from it.
-        using var system = ActorSystem.Create("alone", ConfigurationFactory.ParseString("""
+        using var system = ActorSystem.Create("alone", TestBed.BaseConfig("""
             akka {
               loglevel = OFF
-              actor.provider = cluster
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-              cluster { log-info = off, downing-provider-class = "" }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
               consensus { members = [node-1], client { request-timeout = 1h, max-operations = 1, max-queries = 1 } }
             }
             """));

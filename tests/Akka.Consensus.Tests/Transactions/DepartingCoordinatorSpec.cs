@@ -4,7 +4,6 @@ using Akka.Consensus.Administration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Transactions;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -15,7 +14,7 @@ namespace Akka.Consensus.Tests.Transactions;
 [Trait("Tier", "gate")]
 public sealed class DepartingCoordinatorSpec : ClusteredHosts
 {
-    private const string Patient = AbruptEnd + """
+    private const string Patient = """
         akka.consensus.client.retry-interval = 5s
         akka.coordinated-shutdown.phases.cluster-leave.timeout = 30s
         """;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
@@ -57,13 +56,9 @@ public sealed class EndedSystemSpec
     }
 
     /// <summary>A process that gets no responses: it knows of a voter but never hears from it.</summary>
-    private static ActorSystem Alone() => ActorSystem.Create("alone", ConfigurationFactory.ParseString("""
+    private static ActorSystem Alone() => ActorSystem.Create("alone", TestBed.BaseConfig("""
         akka {
           loglevel = OFF
-          actor.provider = cluster
-          remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-          cluster { log-info = off, downing-provider-class = "" }
-          coordinated-shutdown.run-by-clr-shutdown-hook = off
           consensus { members = [node-1], client.request-timeout = 1h }
         }
         """ + string.Concat(Strategies.Select(s => $"\nakka.consensus.maps.{s}.strategy = {s}"))));

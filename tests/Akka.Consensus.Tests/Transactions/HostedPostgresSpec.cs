@@ -5,7 +5,6 @@ using Akka.Cluster.Hosting;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Postgres;

@@ -4,7 +4,6 @@ using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Manual;

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Persistence.Journal;
 using Xunit;
 
@@ -97,7 +96,7 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
         Assert.Single(seen);
     }
 
-    private async Task UseAsync(string hocon) => _system = (await StartAsync(hocon: AbruptEnd + hocon)).System();
+    private async Task UseAsync(string hocon) => _system = (await StartAsync(hocon: hocon)).System();
 
     private async Task<IActorRef> ChangeAsync<T>(Rules<T> rules)
     {

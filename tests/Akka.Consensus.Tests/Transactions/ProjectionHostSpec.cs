@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Consensus.Transactions;
 using Akka.Event;
@@ -50,16 +49,15 @@ public sealed class ProjectionHostSpec(PostgresServer server)
     [Fact]
     public async Task A_read_journal_that_was_started_first_should_cause_a_warning_with_the_remedy()
     {
-        var warned = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var host = Create(akka => akka.AddHocon("akka.loglevel = WARNING", HoconAddMode.Prepend));
         await host.StartAsync();
         var system = host.System();
-        system.EventStream.Subscribe<Warning>(system.ActorOf(Props.Create(() => new Reader("before the read journal", warned))));
+        var log = new RecordedLog(system);
         StartReadJournal(host);
 
         _ = new CommittedOperations(system);
 
-        await warned.Task.WaitAsync(Patience);
+        await log.FirstAsync<Warning>("before the read journal");
         await host.StopAsync();
     }
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Transactions;
 using Xunit;
 

@@ -4,7 +4,6 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Tests.Telemetry;
 using Akka.Consensus.Transactions;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,7 +17,7 @@ namespace Akka.Consensus.Tests.Transactions;
 [Collection(nameof(Recording))]
 public sealed class StuckTransactionSpec : ClusteredHosts
 {
-    private const string Settings = AbruptEnd + "akka.consensus { group = stuck, transactions.stuck-after = 200ms }";
+    private const string Settings = "akka.consensus { group = stuck, transactions.stuck-after = 200ms }";
     private const string Oldest = "akka.consensus.transaction.oldest";
 
     [Fact]

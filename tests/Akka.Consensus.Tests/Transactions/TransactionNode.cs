@@ -7,21 +7,15 @@ using Akka.Event;
 using Akka.Persistence.Sql;
 using Manual;
 using Microsoft.Data.Sqlite;
-using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>A cluster of one voter in this process, with an application whose journal and snapshots are a SQLite file.</summary>
-public sealed class TransactionNode : IAsyncLifetime
+public sealed class TransactionNode : TestBed
 {
     /// <summary>The name of a state machine on this node.</summary>
     public const string Counter = "counter";
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    // The same in each incarnation, because a participant is identified by its address.
-    private readonly int _port = FreePorts.Take(1);
 
     public ActorSystem System { get; private set; } = null!;
 
@@ -30,21 +24,18 @@ public sealed class TransactionNode : IAsyncLifetime
 
     internal Setup? Setup { get; init; }
 
-    private string ApplicationStore => $"Data Source={Path.Combine(_folder, "application.db")};Pooling=false";
+    private string ApplicationStore => $"Data Source={Path.Combine(Folder, "application.db")};Pooling=false";
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
-        var config = ConfigurationFactory.ParseString(Hocon).WithFallback(ConfigurationFactory.ParseString($$"""
+        // The port is the same in each incarnation, because a participant is identified by its address.
+        var config = ConfigurationFactory.ParseString(Hocon).WithFallback(BaseConfig(Silent + $$"""
             akka {
               loglevel = ERROR
-              {{TestCluster.LongTimeouts}}
-              loggers = ["{{typeof(SilentLog).AssemblyQualifiedName}}"]
-              actor.provider = cluster
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port}} }
-              cluster { roles = ["consensus", "consensus-node.node-1"], log-info = off, downing-provider-class = "", {{TestCluster.Swift}} }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
+              remote.dot-netty.tcp.port = {{FirstPort}}
+              cluster.roles = ["consensus", "consensus-node.node-1"]
               consensus {
-                node-id = node-1, members = [node-1], data-dir = {{Quoted(Path.Combine(_folder, "node"))}}
+                node-id = node-1, members = [node-1], data-dir = {{Quoted(Path.Combine(Folder, "node"))}}
                 transactions { retry-interval = 2s, suspicion-timeout = 8s, snapshot-interval = 10, command-timeout = 80s }
                 state-machines.{{Counter}} = "{{typeof(Samples.Counter).AssemblyQualifiedName}}"
               }
@@ -62,8 +53,7 @@ public sealed class TransactionNode : IAsyncLifetime
               }
             }
             """)).WithFallback(SqlPersistence.DefaultConfiguration);
-        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
-        System = ActorSystem.Create("consensus", Setup is null ? setup : setup.And(Setup));
+        System = StartSystem("consensus", config, Setup);
         Cluster.Cluster.Get(System).Join(Cluster.Cluster.Get(System).SelfAddress);
         await using var held = await ReplicatedLocks.Get(System).Get("is it up").AcquireAsync(Patience);
 
@@ -109,12 +99,8 @@ public sealed class TransactionNode : IAsyncLifetime
     }
 
     /// <summary>Returns the next logged error that contains the given text.</summary>
-    public Task<string> ErrorAsync(string part)
-    {
-        var seen = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        System.EventStream.Subscribe(System.ActorOf(Props.Create(() => new ErrorWatch(part, seen))), typeof(Error));
-        return seen.Task;
-    }
+    public async Task<string> ErrorAsync(string part) =>
+        $"{await new Recorder<Error>().Listen(System).FirstAsync(error => $"{error}".Contains(part, StringComparison.Ordinal))}";
 
     /// <summary>Blocks writes to the application's journal until the result is disposed.</summary>
     public IDisposable HoldJournal()
@@ -142,29 +128,4 @@ public sealed class TransactionNode : IAsyncLifetime
     /// </summary>
     public long CountEvents(string persistenceId) =>
         (long)Execute($"SELECT count(*) FROM journal WHERE persistence_id = '{persistenceId}' AND deleted = 0")!;
-
-    public async Task DisposeAsync()
-    {
-        await System.Terminate();
-        Directory.Delete(_folder, recursive: true);
-    }
-
-    private sealed class ErrorWatch(string part, TaskCompletionSource<string> seen) : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            if (message is Error error && error.ToString() is var text && text.Contains(part, StringComparison.Ordinal))
-                seen.TrySetResult(text);
-        }
-    }
-
-    /// <summary>A logger that prints nothing. Tests cause many errors on purpose, and subscribe to the ones that they need.</summary>
-    private sealed class SilentLog : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            if (message is InitializeLogger)
-                Sender.Tell(new LoggerInitialized());
-        }
-    }
 }

@@ -3,7 +3,6 @@ using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Clustering;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Xunit;
@@ -16,7 +15,7 @@ public sealed class WrongSetupSpec : ClusteredHosts
     [Fact]
     public async Task Only_an_actor_that_cannot_vote_should_be_named_as_no_participant()
     {
-        const string Patient = AbruptEnd + "akka.consensus.transactions { retry-interval = 5s, suspicion-timeout = 1m }";
+        const string Patient = "akka.consensus.transactions { retry-interval = 5s, suspicion-timeout = 1m }";
         var host = await StartAsync(AddActors, Patient, role: "bank");
         var caller = await StartAsync(AddActors, Patient);
         await UntilUpAsync(host, caller);

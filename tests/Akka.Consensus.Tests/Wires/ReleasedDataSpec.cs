@@ -17,7 +17,7 @@ namespace Akka.Consensus.Tests.Wires;
 /// format 1 has also coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/". From format 3 on, the
 /// voter has a name.
 /// </summary>
-public sealed class ReleasedDataSpec : IDisposable
+public sealed class ReleasedDataSpec : TestBed
 {
     private static readonly string Released = Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released");
 
@@ -26,10 +26,6 @@ public sealed class ReleasedDataSpec : IDisposable
         state-machines.counter = "{typeof(ReadmeStateMachine.Counter).AssemblyQualifiedName}"
         """;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     [Theory]
     [InlineData(1, 2, 55)]
     [InlineData(2, 2, 30)]
@@ -37,12 +33,12 @@ public sealed class ReleasedDataSpec : IDisposable
     [InlineData(4, 3, 100)]
     public async Task A_voter_should_go_on_from_the_folder_of_a_released_format(int format, long firstToken, long lastToken)
     {
-        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, $"format-{format}.zip"), _folder);
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, $"format-{format}.zip"), Folder);
 
         // The second start reads what this version has written behind the old rows.
         for (var start = 0; start < 2; start++)
         {
-            await using var voter = format < 3 ? new SoleVoter(_folder, Settings) : StartNamed(format);
+            await using var voter = format < 3 ? new SoleVoter(Folder, Settings) : StartNamed(format);
             var locks = ReplicatedLocks.Get(voter.System);
             await voter.LockOnceAsync();
 
@@ -62,9 +58,9 @@ public sealed class ReleasedDataSpec : IDisposable
     [Fact]
     public async Task A_log_of_format_1_that_was_never_trimmed_should_be_replayed()
     {
-        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, "format-1-untrimmed.zip"), _folder);
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, "format-1-untrimmed.zip"), Folder);
 
-        await using var voter = new SoleVoter(_folder, Settings);
+        await using var voter = new SoleVoter(Folder, Settings);
         await voter.LockOnceAsync();
 
         await AssertEachKindOfLockAsync(ReplicatedLocks.Get(voter.System), "in snapshot");
@@ -74,15 +70,15 @@ public sealed class ReleasedDataSpec : IDisposable
     [Fact]
     public async Task A_group_should_be_recovered_from_a_folder_of_format_1()
     {
-        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, "format-1.zip"), _folder);
-        await using (var offline = Offline("node-1", _folder))
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, "format-1.zip"), Folder);
+        await using (var offline = Offline("node-1", Folder))
         {
             var survivor = await offline.ReadAsync();
             Assert.Equal(survivor.Snapshot!.Log, survivor.Acceptor.Log.FingerprintAt(survivor.Snapshot.Index));
             await offline.RecoverAsync(survivor, epoch: 1);
         }
 
-        await using var voter = new SoleVoter(_folder, Settings);
+        await using var voter = new SoleVoter(Folder, Settings);
         await voter.LockOnceAsync();
         await AssertStateAsync(voter, hasStateMachines: false);
     }
@@ -97,7 +93,7 @@ public sealed class ReleasedDataSpec : IDisposable
         Assert.Equal(format, backup.Membership.Level);
         for (var epoch = 1; epoch <= 2; epoch++)
         {
-            var (id, folder) = ($"restored-{epoch}", Path.Combine(_folder, $"{epoch}"));
+            var (id, folder) = ($"restored-{epoch}", Path.Combine(Folder, $"{epoch}"));
             await using (var offline = Offline(id, folder))
                 await offline.RestoreAsync(backup, epoch);
 
@@ -107,7 +103,7 @@ public sealed class ReleasedDataSpec : IDisposable
             Assert.InRange(early.Token.Value, token + 1, long.MaxValue);
             await AssertStateAsync(voter, hasStateMachines: true);
 
-            var file = Path.Combine(_folder, "backup");
+            var file = Path.Combine(Folder, "backup");
             var client = new OperatorClient(Requests.Get(voter.System), Patience);
             BackupFile.Write(file, await BackupReader.TakeAsync(client, _ => { }, default));
             (backup, token) = (BackupFile.Read(file), early.Token.Value);
@@ -118,7 +114,7 @@ public sealed class ReleasedDataSpec : IDisposable
     [Fact]
     public async Task A_program_of_the_first_release_should_compile_and_run()
     {
-        await using var voter = new SoleVoter(_folder, Settings);
+        await using var voter = new SoleVoter(Folder, Settings);
         await voter.LockOnceAsync();
 
         var said = await FirstReleaseProgram.Shop.RunAsync(voter.System, Patience);
@@ -129,10 +125,10 @@ public sealed class ReleasedDataSpec : IDisposable
     /// <summary>Starts a named voter with the id that its folder has.</summary>
     private SoleVoter StartNamed(int format)
     {
-        var named = ConfigurationFactory.ParseString($"akka.consensus {{ name = pod-0, data-dir = {Quoted(_folder)} }}");
+        var named = ConfigurationFactory.ParseString($"akka.consensus {{ name = pod-0, data-dir = {Quoted(Folder)} }}");
         var id = Consensus.Identify(named).GetString("akka.consensus.node-id");
         Assert.Equal(format == 3 ? "pod-0~cdf2cdac" : "pod-0~faea47fe", id);
-        return new SoleVoter(_folder, $"name = pod-0, voters = 1, members = []\n{Settings}", id);
+        return new SoleVoter(Folder, $"name = pod-0, voters = 1, members = []\n{Settings}", id);
     }
 
     private static OfflineNode Offline(string id, string folder) =>

@@ -6,7 +6,6 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Akka.Persistence.Sql;
@@ -34,20 +33,16 @@ namespace Akka.Consensus.Tests.Wires;
 /// </code>
 /// The ids are "pay-AMOUNT". Dots extend those in doubt to 110 characters, which is more than the id of an attempt keeps.
 /// </remarks>
-public sealed class ReleasedPruningSpec : IDisposable
+public sealed class ReleasedPruningSpec : TestBed
 {
     private const int LongId = 110;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
     public ReleasedPruningSpec() => ZipFile.ExtractToDirectory(
-        Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released", "format-4-pruned.zip"), _folder);
+        Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released", "format-4-pruned.zip"), Folder);
 
     public interface IData;
 
-    private string Database => $"Data Source={_folder}/application.db;Pooling=false";
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    private string Database => $"Data Source={Folder}/application.db;Pooling=false";
 
     [Fact]
     public void The_rows_should_be_read_with_their_barriers_owners_times_and_marks()
@@ -119,7 +114,7 @@ public sealed class ReleasedPruningSpec : IDisposable
     {
         var database = $"provider-name = SQLite.MS, connection-string = {Quoted(Database)}, parallelism = 1";
         return TestHost.Create(akka => akka.WithRemoting("127.0.0.1", 0).WithClustering().WithJsonSerializer<IData>(7001)
-            .WithConsensus(new ConsensusOptions { NodeId = "node-1", Members = ["node-1"], DataDirectory = Path.Combine(_folder, "voter") })
+            .WithConsensus(new ConsensusOptions { NodeId = "node-1", Members = ["node-1"], DataDirectory = Path.Combine(Folder, "voter") })
             .AddHocon($$"""
                 akka.consensus { client.session-ttl = 10m, transactions { snapshot-interval = 24, prune-events-after = 7d } }
                 akka.cluster { {{TestCluster.Swift}}, sharding { state-store-mode = ddata, distributed-data.durable.keys = [] } }

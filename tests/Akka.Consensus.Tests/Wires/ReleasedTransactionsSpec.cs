@@ -26,20 +26,16 @@ namespace Akka.Consensus.Tests.Wires;
 /// 991669fe wrote format-4-requests.zip in the same way, by <c>ExecuteAsync</c> with the ids "pay-AMOUNT". In addition, "ada" has refused
 /// -1 before its snapshot and -2 after it, and the deposit of 10^9 is finished after it.
 /// </remarks>
-public sealed class ReleasedTransactionsSpec : IDisposable
+public sealed class ReleasedTransactionsSpec : TestBed
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
     [Theory]
     [InlineData("format-4-transactions.zip", 10_101_011, false)]
     [InlineData("format-4-requests.zip", 1_010_101_011, true)]
     public async Task The_committed_transactions_should_be_applied_once_and_the_undecided_ones_aborted(string file, long sum, bool hasIds)
     {
         await ZipFile.ExtractToDirectoryAsync(
-            Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released", file), _folder);
-        var database = $"provider-name = SQLite.MS, connection-string = {Quoted($"Data Source={_folder}/application.db;Pooling=false")}";
+            Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released", file), Folder);
+        var database = $"provider-name = SQLite.MS, connection-string = {Quoted($"Data Source={Folder}/application.db;Pooling=false")}";
         var application = ConfigurationFactory.ParseString($$"""
             akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [] }
             akka.persistence {
@@ -51,7 +47,7 @@ public sealed class ReleasedTransactionsSpec : IDisposable
         // The second start reads what this version has written behind the old rows.
         for (var start = 0; start < 2; start++)
         {
-            await using var voter = new SoleVoter(Path.Combine(_folder, "voter"), further: application);
+            await using var voter = new SoleVoter(Path.Combine(Folder, "voter"), further: application);
             await voter.LockOnceAsync();
             var accounts = await ClusterSharding.Get(voter.System).StartAsync("account", id => Props.Create<Account>(id),
                 ClusterShardingSettings.Create(voter.System), HashCodeMessageExtractor.Create(1, _ => null));
