@@ -190,12 +190,12 @@ public sealed class LaterAkkaSpec : ClusteredHosts
     {
         private readonly ActorCell _cell = ((LocalActorRef)system.Guardian).Cell;
 
-        public override Task<bool> Release() => Task.Run(() =>
+        protected override Task<bool> ReleaseOnPool()
         {
             Task<bool>? released = null;
             _cell.UseThreadContext(() => released = Inner.Release());
             return released!;
-        });
+        }
     }
 
     /// <summary>Acquires for the singleton and one shard on a thread of the pool, as Akka would after an <c>await</c>.</summary>
@@ -219,8 +219,12 @@ public sealed class LaterAkkaSpec : ClusteredHosts
             return Task.Run(() => Inner.Acquire(leaseLostCallback));
         }
 
-        public override Task<bool> Release() => Task.Run(() => Inner.Release());
+        // A shard blocks on this while it stops. After the test no voter responds, so it would block until the lease's timeout.
+        public override Task<bool> Release() =>
+            ((LocalActorRef)system.Guardian).Cell.IsTerminated ? Task.FromResult(true) : Task.Run(ReleaseOnPool);
 
         public override bool CheckLease() => Inner.CheckLease();
+
+        protected virtual Task<bool> ReleaseOnPool() => Inner.Release();
     }
 }

@@ -7,18 +7,11 @@ using Xunit;
 namespace Akka.Consensus.Tests.Lease;
 
 /// <summary>Leases of processes outside the cluster, including when they cannot reach it.</summary>
-public sealed class OutsideLeaseSpec : LeaseSpec, IClassFixture<TestCluster>
+public sealed class OutsideLeaseSpec(TestCluster cluster) : LeaseSpec(cluster), IClassFixture<TestCluster>
 {
-    public OutsideLeaseSpec(TestCluster cluster)
-        : base(cluster)
-    {
-        First = Fresh();
-        Second = Fresh();
-    }
+    protected override ActorSystem First => field ??= Fresh();
 
-    protected override ActorSystem First { get; }
-
-    protected override ActorSystem Second { get; }
+    protected override ActorSystem Second => field ??= Fresh();
 
     protected override ActorSystem Fresh(string config = "") => Cluster.Outsider(LeaseClass + config);
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 
@@ -8,23 +9,27 @@ namespace Akka.Consensus.Tests.Structure;
 /// It reads signatures, fields, attributes and method bodies. Nested types count as their containing type, and so do the types that the
 /// compiler generates for lambdas, iterators and async methods. Constants are not detected, because the compiler inlines them.
 /// </remarks>
-internal static class AssemblyArrows
+public sealed class AssemblyArrows
 {
-    public static HashSet<Arrow> Of(string assemblyPath) => Of(assemblyPath, target => target.Scope == target.Module);
+    // Reading takes seconds. The modules are large, so they are kept only as long as this fixture.
+    private readonly ConcurrentDictionary<string, HashSet<(TypeName From, TypeReference To)>> _references = [];
+
+    internal HashSet<Arrow> Of(string assemblyPath) => Of(assemblyPath, target => target.Scope == target.Module);
 
     /// <summary>The references to certain types, which may be in other assemblies.</summary>
-    public static HashSet<Arrow> Of(string assemblyPath, Predicate<TypeReference> isTarget)
+    internal HashSet<Arrow> Of(string assemblyPath, Predicate<TypeReference> isTarget) =>
+    [
+        .. from reference in _references.GetOrAdd(assemblyPath, Read)
+           where isTarget(reference.To)
+           let arrow = new Arrow(reference.From, Outermost(reference.To))
+           where arrow.From != arrow.To && IsWritten(arrow.From) && IsWritten(arrow.To)
+           select arrow,
+    ];
+
+    private static HashSet<(TypeName From, TypeReference To)> Read(string assemblyPath)
     {
         using var module = ModuleDefinition.ReadModule(assemblyPath);
-        return
-        [
-            .. from type in module.GetTypes()
-               from reference in OfType(type).SelectMany(Parts)
-               where isTarget(reference)
-               let arrow = new Arrow(Outermost(type), Outermost(reference))
-               where arrow.From != arrow.To && IsWritten(arrow.From) && IsWritten(arrow.To)
-               select arrow,
-        ];
+        return [.. module.GetTypes().SelectMany(type => OfType(type).SelectMany(Parts).Distinct(), (type, to) => (Outermost(type), to))];
     }
 
     private static TypeName Outermost(TypeReference type)

@@ -8,7 +8,7 @@ public sealed class AssemblyArrowsSpec
     [Fact]
     public void Every_way_to_refer_to_a_type_should_be_seen()
     {
-        var seen = AssemblyArrows.Of(typeof(Referring).Assembly.Location).Where(arrow => arrow.From.Name == nameof(Referring))
+        var seen = new AssemblyArrows().Of(typeof(Referring).Assembly.Location).Where(arrow => arrow.From.Name == nameof(Referring))
             .Select(arrow => arrow.To.Name);
 
         Assert.Equal(

@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Structure;
 
 /// <summary>Which folders may refer to which. The listed exceptions should be removed, and no new ones added.</summary>
-public sealed class StructureSpec
+public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<AssemblyArrows>
 {
     private const string Internals = "Akka.Consensus.Internals";
     private const string Workarounds = "Akka.Consensus.Clustering.Workarounds";
@@ -93,7 +93,7 @@ public sealed class StructureSpec
     {
         string[] packages = ["", ".Hosting", ".Replication", ".DistributedLock"];
 
-        var users = packages.SelectMany(package => AssemblyArrows.Of(PathOf($"Akka.Consensus{package}.dll"), IsInternalToAkka))
+        var users = packages.SelectMany(package => arrows.Of(PathOf($"Akka.Consensus{package}.dll"), IsInternalToAkka))
             .Where(arrow => arrow.From.Namespace is not (Internals or Workarounds)).Select(arrow => arrow.From.Name);
 
         Assert.Equal(Plugins.Order(), users.Distinct().Order());
@@ -104,7 +104,7 @@ public sealed class StructureSpec
     [InlineData(nameof(ShardingProtocol))]
     public void Only_workarounds_should_use(string privatePart)
     {
-        var users = AssemblyArrows.Of(PathOf("Akka.Consensus.dll"), target => target.Name == privatePart);
+        var users = arrows.Of(PathOf("Akka.Consensus.dll"), target => target.Name == privatePart);
 
         Assert.Equal([Workarounds], users.Select(arrow => arrow.From.Namespace).Distinct());
     }
@@ -112,7 +112,7 @@ public sealed class StructureSpec
     [Fact]
     public void The_session_should_know_nothing_of_the_Akka_cluster()
     {
-        var users = AssemblyArrows.Of(PathOf("Akka.Consensus.dll"),
+        var users = arrows.Of(PathOf("Akka.Consensus.dll"),
             target => target.Namespace == Internals || target.Scope.Name.StartsWith("Akka.Cluster", StringComparison.Ordinal));
 
         Assert.DoesNotContain(users, arrow => arrow.From.Namespace == "Akka.Consensus.Locks.Session");
@@ -127,9 +127,9 @@ public sealed class StructureSpec
 
     private static string PathOf(string assembly) => Path.Combine(AppContext.BaseDirectory, assembly);
 
-    private static void Check(string assembly, Layers layers, params (string From, string To)[] known)
+    private void Check(string assembly, Layers layers, params (string From, string To)[] known)
     {
-        var problems = layers.Judge(AssemblyArrows.Of(PathOf(assembly)), known);
+        var problems = layers.Judge(arrows.Of(PathOf(assembly)), known);
         Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
 }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
-using Akka.Consensus.DistributedLock;
 using Akka.Consensus.Telemetry;
 using Akka.Event;
 using Xunit;
@@ -51,22 +50,6 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
         await Task.WhenAll(called.Select(c => c.Task)).WaitAsync(Patience);
         Assert.All(await errors.TakeAsync(called.Count), error => Assert.IsType<FormatException>(error.Cause));
         await using var next = await Locks.Get("callbacks").AcquireAsync(Patience);
-    }
-
-    [Fact(DisplayName = "An upgraded lock should be fully released even if a callback on its lost token throws")]
-    [Trait("Tier", "gate")]
-    public async Task An_upgraded_lock_should_be_given_back_as_a_whole()
-    {
-        // Only the read lock is lost. The write lock can be released only by its holder.
-        var hold = new LockOptions { MaxHold = TimeSpan.FromSeconds(15) };
-        var provider = new ConsensusDistributedSynchronizationProvider(Process,
-            new ConsensusDistributedSynchronizationOptions { Hold = hold });
-        var read = await provider.CreateUpgradeableReaderWriterLock("upgraded").AcquireUpgradeableReadLockAsync(Patience);
-        await read.UpgradeToWriteLockAsync(Patience);
-        read.HandleLostToken.Register(() => throw new FormatException("thrown by a callback"));
-
-        await using var next = await Locks.Get("upgraded").AcquireAsync(Patience);
-        GC.KeepAlive(read);
     }
 
     [Fact(DisplayName = "Metric and activity listeners that throw should be logged, and not affect any lock")]

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Actors;
@@ -11,6 +10,7 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>A call for an entity that cannot start fails with the cause, and the voters then leave that entity alone.</summary>
+[StartsEarly]
 public sealed class BrokenEntitySpec : IAsyncLifetime
 {
     private readonly RecordedLog _log = new();
@@ -92,44 +92,14 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
     {
         await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
 
-        var problems = await _region.Ask<string[]>(new ShardingEnvelope("bob", new FailRecovery(new SqlFailure(state))), Patience);
+        var failure = new FailRecovery(new ParticipantFailuresSpec.SqlFailure(state));
+        var problems = await _region.Ask<string[]>(new ShardingEnvelope("bob", failure), Patience);
         await Begin("order", "ada").ExecuteAsync(Patience);
 
         Assert.Equal(isOutage, problems.Any(IsAboutRecovery));
         Assert.DoesNotContain(ParticipantProblems.Of(_system).Degrading, IsAboutRecovery);
 
         static bool IsAboutRecovery(string problem) => problem.Contains("cannot recover", StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("22021", false, 1, true)]
-    [InlineData("22001", true, 2, false)]
-    [InlineData("22001", true, 3, true)]
-    [InlineData("23505", true, 3, false)]
-    [InlineData("57P01", false, 3, false)]
-    [InlineData(null, false, 3, false)]
-    public void Only_refused_data_should_count_as_a_lasting_failure_of_the_journal(string? state, bool isWrite, int times, bool isLasting)
-    {
-        var (failures, cause) = (ParticipantFailures.Of(_system), new AggregateException(new SqlFailure(state)));
-
-        for (var i = 0; i < times; i++)
-        {
-            failures.Clear("carol", hasWritten: false);
-            failures.Add("carol", isWrite, cause, ParticipantFailures.IsAboutData(cause));
-        }
-
-        Assert.Equal(isLasting, failures.FindLasting("carol") is not null);
-        failures.Clear("carol", hasWritten: true);
-        Assert.Null(failures.FindLasting("carol"));
-    }
-
-    [Fact]
-    public void An_open_circuit_breaker_should_not_blame_an_entity_for_the_data_of_another()
-    {
-        var open = new Pattern.OpenCircuitException("The breaker is open.", new SqlFailure("22021"));
-
-        Assert.False(ParticipantFailures.IsAboutData(open));
-        Assert.False(ParticipantFailures.IsAboutData(new AggregateException(open)));
     }
 
     private async Task BreakAsync(string part)
@@ -202,10 +172,5 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
         public override string? EntityId(object message) => null;
 
         public override string ShardId(string entityId, object? messageHint = null) => entityId;
-    }
-
-    private sealed class SqlFailure(string? state) : DbException("The database has refused.")
-    {
-        public override string? SqlState => state;
     }
 }

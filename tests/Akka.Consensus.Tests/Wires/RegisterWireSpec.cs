@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>The messages and events of single-decree Paxos survive a serialization round trip.</summary>
-public sealed class RegisterWireSpec : IDisposable
+public sealed class RegisterWireSpec(Wire wire) : IClassFixture<Wire>
 {
     private static readonly Ballot Ballot = new(7, new NodeId("node-2"));
     private static readonly ClientId Client = new("host/1/ab");
@@ -51,8 +51,6 @@ public sealed class RegisterWireSpec : IDisposable
         new Learned(Proposals),
     ];
 
-    private readonly Wire _wire = new();
-
     /// <summary>At least one sample of each type.</summary>
     public static IReadOnlyList<object> All => [.. Sent, .. Stored];
 
@@ -60,11 +58,11 @@ public sealed class RegisterWireSpec : IDisposable
 
     [Theory(DisplayName = "A single-decree Paxos message or event should round-trip unchanged")]
     [MemberData(nameof(Samples))]
-    public void A_message_or_event_should_come_back(string sample) => _wire.AssertComesBack(Find(sample));
+    public void A_message_or_event_should_come_back(string sample) => wire.AssertComesBack(Find(sample));
 
     [Theory(DisplayName = "A single-decree Paxos message or event with a missing field should be rejected, or read as a different one")]
     [MemberData(nameof(Samples))]
-    public void What_lacks_a_part_should_be_refused(string sample) => Assert.True(_wire.CountRefusedParts(Find(sample)) > 0);
+    public void What_lacks_a_part_should_be_refused(string sample) => Assert.True(wire.CountRefusedParts(Find(sample)) > 0);
 
     [Fact(DisplayName = "Every message that leaves its node, and every event, should have a sample here")]
     public void Every_message_and_event_should_have_a_sample()
@@ -73,8 +71,6 @@ public sealed class RegisterWireSpec : IDisposable
             typeof(GetVotingStatus)));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.SinglePaxos", Stored));
     }
-
-    public void Dispose() => _wire.Dispose();
 
     private static object Find(string sample) => Sent.Concat<object>(Stored).Single(s => s.ToString() == sample);
 }

@@ -17,7 +17,7 @@ using Voted = Akka.Consensus.Core.AtomicCommit.Voted;
 namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>The messages and events of atomic commit survive a serialization round trip.</summary>
-public sealed class TransactionWireSpec : IDisposable
+public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
 {
     private static readonly ClientId Client = new("host/1/ab");
     private static readonly TransactionId Id = new("ä'1");
@@ -160,8 +160,6 @@ public sealed class TransactionWireSpec : IDisposable
         new VotesCheckpoint(Instances, [Paxos], [new VotesEnded("name", Serial, Decision.Abort, "why")], [Serial]),
     ];
 
-    private readonly Wire _wire = new();
-
     /// <summary>At least one sample of each type.</summary>
     public static IReadOnlyList<object> All => [.. Sent, .. Stored];
 
@@ -169,18 +167,18 @@ public sealed class TransactionWireSpec : IDisposable
 
     [Theory(DisplayName = "An atomic commit message or event should round-trip unchanged")]
     [MemberData(nameof(Samples))]
-    public void A_message_or_event_should_come_back(string sample) => _wire.AssertComesBack(Find(sample));
+    public void A_message_or_event_should_come_back(string sample) => wire.AssertComesBack(Find(sample));
 
     [Theory(DisplayName = "An atomic commit message or event with a missing field should be rejected, or read as a different one")]
     [MemberData(nameof(Samples))]
-    public void What_lacks_a_part_should_be_refused(string sample) => Assert.True(_wire.CountRefusedParts(Find(sample)) > 0);
+    public void What_lacks_a_part_should_be_refused(string sample) => Assert.True(wire.CountRefusedParts(Find(sample)) > 0);
 
     [Fact(DisplayName = "The transaction list of a process should round-trip unchanged")]
     public void The_list_of_transactions_should_come_back()
     {
-        _wire.AssertComesBack(new ListTransactions());
-        _wire.AssertComesBack(new ListTransactions { IsForwarded = true });
-        _wire.AssertComesBack(new TransactionList("akka://a",
+        wire.AssertComesBack(new ListTransactions());
+        wire.AssertComesBack(new ListTransactions { IsForwarded = true });
+        wire.AssertComesBack(new TransactionList("akka://a",
             [new TransactionStatus(Id, CommitProtocol.ThreePhase, "here", "in doubt", TimeSpan.FromSeconds(1), "c")]));
         foreach (var key in new[] { "ada", "", null })
         {
@@ -189,14 +187,14 @@ public sealed class TransactionWireSpec : IDisposable
                 Participant = "entity:wallet/ada",
                 Wait = new(QueueWaitKind.Queue, Id, key, Others: 2),
             };
-            _wire.AssertComesBack(new TransactionList("akka://a", [queued]) { Node = key, IsTruncated = true, Asked = ["akka://b"] });
+            wire.AssertComesBack(new TransactionList("akka://a", [queued]) { Node = key, IsTruncated = true, Asked = ["akka://b"] });
         }
 
-        _wire.AssertComesBack(new TransactionList("akka://a", []) { Faults = [new("a", Cause: null), new("b", "cannot recover.")] });
+        wire.AssertComesBack(new TransactionList("akka://a", []) { Faults = [new("a", Cause: null), new("b", "cannot recover.")] });
     }
 
     [Fact(DisplayName = "A HoldLocks operation should round-trip unchanged")]
-    public void What_is_asked_of_locks_should_come_back() => _wire.AssertComesBack(new HoldLocks(
+    public void What_is_asked_of_locks_should_come_back() => wire.AssertComesBack(new HoldLocks(
         [new LockDemand("ä"), new LockDemand("b", LockMode.Shared), new LockDemand("c", LockMode.Permits) { Count = 2, Permits = 5 }]));
 
     [Fact(DisplayName = "Every message that leaves its node, and every event, should have a sample here")]
@@ -207,8 +205,6 @@ public sealed class TransactionWireSpec : IDisposable
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent.Concat(reminders).ToArray()));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Stored));
     }
-
-    public void Dispose() => _wire.Dispose();
 
     private static object Find(string sample) => Sent.Concat<object>(Stored).First(s => s.ToString() == sample);
 }

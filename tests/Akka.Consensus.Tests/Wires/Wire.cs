@@ -11,7 +11,7 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>Helpers for serialization round trips.</summary>
-internal sealed class Wire : IDisposable
+public sealed class Wire : IDisposable
 {
     private readonly ActorSystem _system = ActorSystem.Create("serialization", Consensus.DefaultConfig());
 
