@@ -1,4 +1,5 @@
 using System.Reflection;
+using Xunit;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -40,5 +41,31 @@ public sealed class WatchedTestFramework(IMessageSink messages) : XunitTestFrame
         public Runner(ITestAssembly assembly, IEnumerable<IXunitTestCase> tests, IMessageSink diagnostics, IMessageSink results,
             ITestFrameworkExecutionOptions options)
             : base(assembly, tests, diagnostics, results, options) => TestCollectionOrderer = new LargestFirst(tests);
+
+        // xunit lets all collections race for a semaphore. On a busy machine, one of the first may then start last.
+        protected override async Task<RunSummary> RunTestCollectionsAsync(IMessageBus messageBus,
+            CancellationTokenSource cancellationTokenSource)
+        {
+            var width = ExecutionOptions.DisableParallelizationOrDefault() ? 1 : ExecutionOptions.MaxParallelThreads()
+                ?? GetType().Assembly.GetCustomAttribute<CollectionBehaviorAttribute>()?.MaxParallelThreads ?? 0;
+            var collections = OrderTestCollections().ToLookup(collection => RunsAlone(collection.Item1));
+            var total = new RunSummary();
+            await RunInOrderAsync(alone: false, width == 0 ? Environment.ProcessorCount : width);
+            await RunInOrderAsync(alone: true, 1);
+            return total;
+
+            Task RunInOrderAsync(bool alone, int atOnce) => Parallel.ForEachAsync(
+                collections[alone].TakeWhile(_ => !cancellationTokenSource.IsCancellationRequested),
+                new ParallelOptions { MaxDegreeOfParallelism = atOnce }, async (collection, _) =>
+                {
+                    var summary = await RunTestCollectionAsync(messageBus, collection.Item1, collection.Item2, cancellationTokenSource);
+                    lock (total)
+                        total.Aggregate(summary);
+                });
+        }
+
+        private static bool RunsAlone(ITestCollection collection) =>
+            collection.CollectionDefinition?.ToRuntimeType().GetCustomAttribute<CollectionDefinitionAttribute>()
+                is { DisableParallelization: true };
     }
 }

@@ -5,6 +5,7 @@ namespace Akka.Consensus.Tests.Actors;
 
 /// <summary>The journals of all voters hang for longer than their backlogs have room.</summary>
 [Trait("Tier", "gate")]
+[StartsEarly]
 public sealed class HangingDisksSpec : IAsyncLifetime
 {
     private readonly TestCluster _cluster = TestCluster.With($"{TestCluster.QuickFailover}, max-backlog = 10");

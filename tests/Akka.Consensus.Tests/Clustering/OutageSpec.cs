@@ -13,6 +13,7 @@ namespace Akka.Consensus.Tests.Clustering;
 
 /// <summary>Akka expects that exactly the unreachable members are downed. Our provider decides differently.</summary>
 [Trait("Tier", "gate")]
+[StartsEarly]
 public sealed class OutageSpec : ClusteredHosts
 {
     [Fact]

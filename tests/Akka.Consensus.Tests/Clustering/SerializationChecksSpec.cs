@@ -14,6 +14,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Clustering;
 
 /// <summary>An application may let Akka serialize every local message and the arguments of every actor, to test its own types.</summary>
+[StartsEarly]
 public sealed class SerializationChecksSpec : ClusteredHosts
 {
     private static readonly string[] Maps = ["paxos", "master-slave", "multi-master", "two-phase"];

@@ -10,7 +10,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Docs;
 
 /// <summary>Runs the code of docs/start/database.md.</summary>
-[Collection(PostgresVoters.Name)]
+[Collection(PostgresSeats.Name)]
 [Trait("Tier", "gate")]
 public sealed class DatabaseSampleSpec(PostgresServer server)
 {

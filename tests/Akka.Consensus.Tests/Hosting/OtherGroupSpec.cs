@@ -13,6 +13,7 @@ namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>Nodes with names, and a second group among their peers.</summary>
 [Trait("Tier", "gate")]
+[StartsEarly]
 public sealed class OtherGroupSpec : TestBed
 {
     private const int Voters = 3;

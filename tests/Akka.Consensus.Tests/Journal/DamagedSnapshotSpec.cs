@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>A damaged snapshot loses no data: the voter continues without it and stores a new one.</summary>
+[StartsEarly]
 public sealed class DamagedSnapshotSpec : TestBed
 {
     // A sole voter does not need its snapshot as long as it has the whole log.

@@ -15,3 +15,10 @@ public sealed class PostgresVoters : ICollectionFixture<PostgresServer>
 {
     public const string Name = "PostgreSQL of voters";
 }
+
+/// <summary>The specs of seats, which share a third server. The specs of one server run one after another.</summary>
+[CollectionDefinition(Name)]
+public sealed class PostgresSeats : ICollectionFixture<PostgresServer>
+{
+    public const string Name = "PostgreSQL of seats";
+}

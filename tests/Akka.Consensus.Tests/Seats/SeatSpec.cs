@@ -122,7 +122,7 @@ public abstract class SeatSpec : TestBed
     protected abstract void AllowInserts();
 }
 
-[Collection(PostgresVoters.Name)]
+[Collection(PostgresSeats.Name)]
 [Trait("Tier", "gate")]
 public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
 {

@@ -16,6 +16,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Seats;
 
 /// <summary>Seats on SQLite, with the cases that do not depend on the database.</summary>
+[StartsEarly]
 public sealed class SqliteSeatSpec : SeatSpec
 {
     private const string TrimsOften = "snapshot-interval = 3, log-tail = 0, trim-interval = 3";

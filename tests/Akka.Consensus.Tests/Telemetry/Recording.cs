@@ -15,7 +15,7 @@ internal sealed class Recording : IDisposable
     private readonly ActivityListener _listener;
     private readonly string _group;
 
-    public Recording(string group)
+    public Recording(string group, bool hasActivities = true)
     {
         _group = group;
         _meters.InstrumentPublished = (instrument, listener) =>
@@ -28,7 +28,7 @@ internal sealed class Recording : IDisposable
         _meters.Start();
         _listener = new ActivityListener
         {
-            ShouldListenTo = source => source.Name == ConsensusTelemetry.Name,
+            ShouldListenTo = source => hasActivities && source.Name == ConsensusTelemetry.Name,
             Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllData,
             ActivityStopped = _activities.Enqueue,
         };

@@ -12,6 +12,7 @@ namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>A participant misses a commit of two-phase commit until the only node that has stored it is gone.</summary>
 [Trait("Tier", "gate")]
+[StartsEarly]
 public sealed class DepartingCoordinatorSpec : ClusteredHosts
 {
     private const string Patient = """

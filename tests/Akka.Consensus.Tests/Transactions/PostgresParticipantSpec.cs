@@ -9,11 +9,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Transactions over PostgreSQL databases.</summary>
-[Collection(PostgresSpecs.Name)]
+/// <summary>Transactions over PostgreSQL databases. They take long, so they have a server of their own.</summary>
 [Trait("Tier", "gate")]
 public sealed partial class PostgresParticipantSpec(PostgresServer server, TransactionNode node)
-    : IClassFixture<TransactionNode>, IAsyncLifetime
+    : IClassFixture<PostgresServer>, IClassFixture<TransactionNode>, IAsyncLifetime
 {
     private readonly List<SqlBank> _banks = [];
 

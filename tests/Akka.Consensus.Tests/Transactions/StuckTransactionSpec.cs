@@ -14,7 +14,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>What an operator sees of transactions and participants that make no progress.</summary>
-[Collection(nameof(Recording))]
+/// <remarks>Its group has a name of its own, so it can record metrics while other specs run.</remarks>
+[StartsEarly]
 public sealed class StuckTransactionSpec : ClusteredHosts
 {
     private const string Settings = "akka.consensus { group = stuck, transactions.stuck-after = 200ms }";
@@ -23,7 +24,7 @@ public sealed class StuckTransactionSpec : ClusteredHosts
     [Fact]
     public async Task An_unfinished_transaction_should_show_in_health_and_metrics_until_it_ends()
     {
-        using var recording = new Recording("stuck");
+        using var recording = new Recording("stuck", hasActivities: false);
         var (voter, member) = await StartBothAsync(Settings);
         var participant = member.System().ActorOf(Props.Create<SlowToFinish>(), "slow");
         var transaction = AtomicCommit.Get(member.System()).Begin(new() { Id = "order-7" });

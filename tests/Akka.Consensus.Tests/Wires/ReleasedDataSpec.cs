@@ -17,6 +17,7 @@ namespace Akka.Consensus.Tests.Wires;
 /// format 1 has also coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/". From format 3 on, the
 /// voter has a name.
 /// </summary>
+[StartsEarly]
 public sealed class ReleasedDataSpec : TestBed
 {
     private static readonly string Released = Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released");
