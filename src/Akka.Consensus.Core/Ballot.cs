@@ -10,7 +10,6 @@ internal readonly record struct Ballot(long Round, NodeId Node, long Configurati
     /// <summary>Lower than every ballot that a node can lead. It means that nothing was promised or accepted.</summary>
     public static Ballot Zero { get; } = new(0, new NodeId(""));
 
-    /// <inheritdoc/>
     public int CompareTo(Ballot other) => Configuration != other.Configuration ? Configuration.CompareTo(other.Configuration)
         : Round != other.Round ? Round.CompareTo(other.Round)
         : Node.CompareTo(other.Node);
@@ -27,6 +26,5 @@ internal readonly record struct Ballot(long Round, NodeId Node, long Configurati
     /// <summary>Order of ballots.</summary>
     public static bool operator >=(Ballot left, Ballot right) => left.CompareTo(right) >= 0;
 
-    /// <inheritdoc/>
     public override string ToString() => Configuration == 0 ? $"{Round}.{Node}" : $"{Configuration}:{Round}.{Node}";
 }

@@ -21,7 +21,6 @@ internal abstract record ClientMessage(ClientId Client) : IMessage
 /// <param name="Number">The client's number for this request. A retry keeps it.</param>
 internal abstract record NumberedRequest(ClientId Client, long Number) : ClientMessage(Client)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Command.IsInRange(Number);
 }
 
@@ -59,7 +58,6 @@ internal sealed record ClientCommands(ClientId Client, IReadOnlyList<Command> Co
     /// <summary>The operator secret; none if the client is not an operator's.</summary>
     public ClientSecret Operator { get; init; }
 
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Commands.Count <= MaxCommands && Commands.All(c => c.IsSoundFrom(Client));
 }
 

@@ -18,7 +18,6 @@ internal abstract record Query(ClientId Client, long Id, bool IsLinearizable) : 
     /// </summary>
     public bool MayWait { get; init; }
 
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Command.IsInRange(Id) && Command.IsInRange(AtLeast.Value);
 }
 
@@ -54,7 +53,6 @@ internal interface IQueryAnswer : IMessage
 /// <summary>Asks a node what it knows about the group.</summary>
 internal sealed record StatusQuery(ClientId Client, long Id) : ClientMessage(Client)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Command.IsInRange(Id);
 }
 

@@ -58,7 +58,6 @@ internal readonly record struct RoleAddress(Role Role, string Name)
     /// <summary>A client.</summary>
     public static RoleAddress Client(ClientId client) => new(Role.Client, client.Value);
 
-    /// <inheritdoc/>
     public override string ToString() => $"{Role}({Name})";
 }
 
@@ -87,6 +86,5 @@ internal readonly record struct ClientId(string Value)
         return end < 0 || Value.AsSpan(end + 1).SequenceEqual(secret.Digest());
     }
 
-    /// <inheritdoc/>
     public override string ToString() => Value;
 }

@@ -25,13 +25,10 @@ internal sealed class Value : IEquatable<Value>
     /// <summary>Creates a value from a text, as UTF-8.</summary>
     public static Value Of(string text) => new(Encoding.UTF8.GetBytes(text));
 
-    /// <inheritdoc/>
     public bool Equals(Value? other) => other is not null && _bytes.AsSpan().SequenceEqual(other._bytes);
 
-    /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as Value);
 
-    /// <inheritdoc/>
     public override int GetHashCode()
     {
         var fingerprint = Fingerprint.Empty;

@@ -13,10 +13,8 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
 {
     private volatile string? _unusable;
 
-    /// <inheritdoc/>
     public string Name => settings.Name;
 
-    /// <inheritdoc/>
     public Guarantees Guarantees => guarantees;
 
     /// <inheritdoc/>
@@ -36,7 +34,6 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         set => _unusable = value;
     }
 
-    /// <inheritdoc/>
     public async Task<MapValue> GetAsync(string key, Consistency consistency = default, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
@@ -47,7 +44,6 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         return new MapValue(found.Value.Memory, found.Version);
     }
 
-    /// <inheritdoc/>
     public async Task<long> PutAsync(string key, ReadOnlyMemory<byte> value, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
@@ -57,7 +53,6 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         return result.Version;
     }
 
-    /// <inheritdoc/>
     public Task<WriteResult> CompareAndSetAsync(string key, ReadOnlyMemory<byte> value, long expected, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
@@ -68,19 +63,16 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         return TryRunAsync([new KeyVersion(key, expected)], [PutOf(new KeyValue(key, value))], timeout, cancellationToken);
     }
 
-    /// <inheritdoc/>
     public Task<WriteResult> TransactAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         TransactWithRemovalsAsync(reads, writes, [], timeout, cancellationToken);
 
-    /// <inheritdoc/>
     public async Task<bool> RemoveAsync(string key, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         MapLimits.CheckKey(key, nameof(key));
         return (await RunAsync([], [RemovalOf(key)], timeout, cancellationToken).ConfigureAwait(false)).Removed > 0;
     }
 
-    /// <inheritdoc/>
     public Task<WriteResult> CompareAndRemoveAsync(string key, long expected, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
@@ -90,7 +82,6 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         return TryRunAsync([new KeyVersion(key, expected)], [RemovalOf(key)], timeout, cancellationToken);
     }
 
-    /// <inheritdoc/>
     public Task<WriteResult> TransactWithRemovalsAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
         IReadOnlyCollection<string> removals, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -103,36 +94,28 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         return TryRunAsync(reads, writes.Select(PutOf).Concat(removals.Select(RemovalOf)), timeout, cancellationToken);
     }
 
-    /// <inheritdoc/>
     public virtual Task<WriteResult> PutEphemeralAsync(string key, ReadOnlyMemory<byte> value, long? expected = null,
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) => throw OnlyPaxos("no ephemeral keys");
 
-    /// <inheritdoc/>
     public virtual Task<MapEntry<long>> IncrementAsync(string key, long amount = 1, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => throw OnlyPaxos("no increments");
 
-    /// <inheritdoc/>
     public virtual Task<MapPage<ReadOnlyMemory<byte>>> ListAsync(string prefix = "", string? after = null, int count = int.MaxValue,
         Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         throw OnlyPaxos("no lists of keys");
 
-    /// <inheritdoc/>
     public virtual IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null,
         Consistency consistency = default, CancellationToken cancellationToken = default) => throw OnlyPaxos("no watches");
 
-    /// <inheritdoc/>
     public virtual IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchPrefixAsync(string prefix, long? after = null,
         Consistency consistency = default, CancellationToken cancellationToken = default) => throw OnlyPaxos("no watches");
 
-    /// <inheritdoc/>
     public virtual Task<IReadOnlyList<MapCopy>> ListCopiesAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         throw Unsupported("no primary, because all copies are equal");
 
-    /// <inheritdoc/>
     public virtual Task PromoteAsync(string node, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         throw Unsupported("nothing to promote, because all copies are equal");
 
-    /// <inheritdoc/>
     public virtual Task<IReadOnlyList<DiscardedWrite>> ListDiscardedAsync(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => throw Unsupported("no discarded writes to list");
 

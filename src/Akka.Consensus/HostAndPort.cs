@@ -41,6 +41,5 @@ internal readonly record struct HostAndPort(string Host, int Port)
             .Select(text => Parse(text) ?? throw new FormatException($"'{text}' is not a host and port, such as node-1:4053.")),
     ];
 
-    /// <inheritdoc/>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 }

@@ -38,7 +38,6 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     /// <summary>Whether a node that is shutting down should still wait.</summary>
     public Advice StopAdvice { get; private set; } = Advice.Wait;
 
-    /// <inheritdoc/>
     public Pace Pace =>
         (leader.IsEstablished && reconfigurer.IsBusy) || (_isShuttingDown && StopAdvice == Advice.Wait) ? Pace.Busy : leader.Pace;
 
@@ -64,17 +63,14 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             leader.Suspect(now, node, effects);
     }
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => leader.Recover(stored);
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
         _twin = new TwinWatch(self, settings.ElectionTimeout, startedAt: now);
         leader.Start(Clock.Read(now), effects);
     }
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         now = Clock.Read(now);
@@ -90,7 +86,6 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         AnswerConfirmed(now, effects);
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is RunsElsewhere report)

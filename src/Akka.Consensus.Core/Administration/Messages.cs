@@ -11,21 +11,18 @@ namespace Akka.Consensus.Core.Administration;
 /// <summary>Asks for a change of members. With an empty change it only asks who they are, which every client may do.</summary>
 internal sealed record ChangeMembers(ClientId Client, long Number, MembershipChange Change) : OperatorRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Change.IsSound;
 }
 
 /// <summary>Asks the leader to hand over to a voter.</summary>
 internal sealed record TransferLeadership(ClientId Client, long Number, NodeId To) : OperatorRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && To.IsSound;
 }
 
 /// <summary>Asks a node to hand over its leadership, and to take no new sessions.</summary>
 internal sealed record Drain(ClientId Client, long Number, NodeId Node) : OperatorRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Node.IsSound;
 }
 

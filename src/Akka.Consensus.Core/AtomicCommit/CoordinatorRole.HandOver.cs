@@ -11,7 +11,6 @@ internal partial class CoordinatorRole
     /// <summary>Copies this node's decisions to the voters.</summary>
     public DecisionHandOver HandOver { private get; init; } = new(self, settings, state);
 
-    /// <inheritdoc/>
     public bool TryLeave(TimeSpan now)
     {
         if (!_isAdmitted)

@@ -45,10 +45,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     /// <summary>The stored state.</summary>
     public CoordinatorState State => state;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => state.Recover(stored);
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
         foreach (var begun in state.Begun)
@@ -60,10 +58,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         GetVotingStatus(effects);
     }
 
-    /// <inheritdoc/>
     public Pace Pace => _isAdmitted && _active.Count == 0 && _waiters.Count == 0 && _forgets.IsEmpty ? Pace.Idle : Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         if (!_isAdmitted)
@@ -89,7 +85,6 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         ParticipantBackoff.Tick(now, effects);
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is VotingStatus standing && from == RoleAddress.Acceptor(self))

@@ -47,7 +47,6 @@ internal sealed record SerialTaken(long Number, long Serial, NodeId Coordinator,
 /// <param name="Transaction">The transaction.</param>
 internal abstract record TransactionRequest(ClientId Client, long Number, Transaction Transaction) : CoordinatorRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Transaction.IsSound;
 }
 
@@ -76,7 +75,6 @@ internal sealed record Run(ClientId Client, long Number, Transaction Transaction
     /// <summary>The W3C context of an attempt's trace, which is only passed on to the participants; null for none.</summary>
     public string? TraceParent { get; init; }
 
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Timeout >= TimeSpan.Zero && Operations.Count == Transaction.Participants.Length
         && Request?.IsSound != false && Command.IsInRange(MaxSilence.Ticks)
         && Support.PlainText.IsValid(TraceParent ?? "", TraceParentLength)
@@ -89,7 +87,6 @@ internal sealed record Ask(ClientId Client, long Number, Transaction Transaction
     /// <summary>The enlisted actors that have a fault, and so will not acknowledge an abort.</summary>
     public IReadOnlyList<string> NonParticipants { get; init; } = [];
 
-    /// <inheritdoc/>
     public override bool IsSound =>
         base.IsSound && NonParticipants.Count <= Transaction.Participants.Length && NonParticipants.All(Transaction.Participants.Contains);
 }

@@ -37,7 +37,6 @@ internal sealed record ResolveTransaction(ClientId Client, long Number, NodeId N
     /// <summary>Those of <see cref="TransactionReport.UnknownNodes"/> that a quorum has since confirmed not to be members.</summary>
     public IReadOnlyList<NodeId> LostNodes { get; init; } = [];
 
-    /// <inheritdoc/>
     public override bool IsSound =>
         base.IsSound && Node.IsSound && Id.IsSound && Enum.IsDefined(Action) && LostNodes.Count <= Transaction.MaxParticipants
         && LostNodes.All(node => node.IsSound);

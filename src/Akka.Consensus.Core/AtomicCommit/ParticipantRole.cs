@@ -75,7 +75,6 @@ internal class ParticipantRole : IRole
     /// <summary>The name by which a transaction has enlisted this participant.</summary>
     public string NameIn(Transaction transaction) => StableName is { } stable && transaction.Participants.Contains(stable) ? stable : _name;
 
-    /// <inheritdoc/>
     public Pace Pace => Branches.Count == 0 ? Pace.Idle : Pace.Busy;
 
     /// <summary>How soon the next tick is needed. Ticks of many entities are costly, and an undisturbed attempt needs none.</summary>
@@ -90,7 +89,6 @@ internal class ParticipantRole : IRole
     public bool IsNew(Transaction transaction) => _table.BranchOf(transaction) is null && !MayHaveForgotten(transaction)
         && _table.OutcomeOf(transaction) is null && !_table.HasLeft(transaction);
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored)
     {
         switch (stored)
@@ -132,7 +130,6 @@ internal class ParticipantRole : IRole
     /// <summary>The state that must survive a crash.</summary>
     public virtual ParticipantCheckpoint CreateCheckpoint() => _history.AddTo(_table.CreateCheckpoint());
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
         _expiry?.Shrink(now, effects);
@@ -144,7 +141,6 @@ internal class ParticipantRole : IRole
         }
     }
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         // Those that have waited longest get the budget.
@@ -157,7 +153,6 @@ internal class ParticipantRole : IRole
         _scheduler.Tick(now, effects);
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (_table.IsForged(message))

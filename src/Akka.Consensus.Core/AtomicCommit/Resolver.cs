@@ -26,10 +26,8 @@ internal class Resolver : Coordinator
         _isCoordinatorHeard = transaction.Coordinator == self;
     }
 
-    /// <inheritdoc/>
     protected override IReadOnlyCollection<string> Missing => _unheard;
 
-    /// <inheritdoc/>
     protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is Decide decide)
@@ -42,7 +40,6 @@ internal class Resolver : Coordinator
             IsForgotten = true;
     }
 
-    /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects)
     {
         if (!_isCoordinatorHeard)

@@ -12,7 +12,6 @@ namespace Akka.Consensus.Core.Format1;
 /// </summary>
 internal sealed record Format1Entry(Command Command) : Command, IMigratedEntry
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Nesting + Command.Size;
 
     /// <summary>
@@ -29,7 +28,6 @@ internal sealed record Format1Entry(Command Command) : Command, IMigratedEntry
             : null;
     }
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         switch (HadOtherFingerprint(Command) ? Command : null)

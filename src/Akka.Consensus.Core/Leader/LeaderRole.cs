@@ -100,7 +100,6 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// </summary>
     public bool HasLeft => handOver.IsOver;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored)
     {
         if (stored is not ProposerCheckpoint reserved)
@@ -109,7 +108,6 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         election.Recover(proposer.ReservedRound);
     }
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects) => effects.Send(RoleAddress.Learner(self), new Subscribe());
 
     /// <summary>An external failure detector, such as that of the cluster, reports that a node has failed.</summary>
@@ -123,7 +121,6 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         HandOver(now, effects);
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is KeepAlive alive && IsAcceptable(alive) && Fallback.TryAdd(now, alive))
@@ -210,11 +207,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         }
     }
 
-    /// <inheritdoc/>
     public Pace Pace =>
         _isAdmitted && election.IsContent && !election.SuspectsLeader && proposer.IsSettled && !handOver.IsUnderWay ? Pace.Slow : Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         if (!_isAdmitted)

@@ -12,21 +12,16 @@ internal sealed record Granted(FencingToken Token) : Answer
     /// <summary>The note of the previous holder.</summary>
     public string? Note { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(1 + Others.Count, Note) + WireSize.Nesting;
 
-    /// <inheritdoc/>
     public override long CountBytes() => 10 * Others.Count + Footprint.Of(Note);
 
-    /// <inheritdoc/>
     public override string ToString() =>
         $"Granted {string.Join(", ", Others.Prepend(Token))}{(Note is null ? "" : $", told '{Note}'")}";
 
-    /// <inheritdoc/>
     public bool Equals(Granted? other) =>
         other is not null && Token == other.Token && Note == other.Note && Others.SequenceEqual(other.Others);
 
-    /// <inheritdoc/>
     public override int GetHashCode() => Token.GetHashCode();
 }
 
@@ -36,10 +31,8 @@ internal sealed record Queued(int Position) : Answer;
 /// <summary>The lock is not free, and the request did not want to wait.</summary>
 internal sealed record Denied(string Holder) : Answer
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(Holder);
 
-    /// <inheritdoc/>
     public override long CountBytes() => Footprint.Of(Holder);
 }
 
@@ -64,20 +57,16 @@ internal sealed record TooManyRequests(TableLimit Limit) : Answer;
 /// <param name="Permits">The permits of the existing semaphore; 0 for a lock.</param>
 internal sealed record Mismatch(string Name, int Permits) : Answer
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(1, Name);
 
-    /// <inheritdoc/>
     public override long CountBytes() => Footprint.Of(Name);
 }
 
 /// <summary>The owner already holds the lock as many times as <see cref="TableLimits.Reentries"/> allows.</summary>
 internal sealed record TooManyReentries(string Name) : Answer
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(Name);
 
-    /// <inheritdoc/>
     public override long CountBytes() => Footprint.Of(Name);
 }
 
@@ -85,16 +74,13 @@ internal sealed record TooManyReentries(string Name) : Answer
 /// <param name="Cycle">A description of the cycle.</param>
 internal sealed record Deadlock(string Cycle) : Answer
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(Cycle);
 
-    /// <inheritdoc/>
     public override long CountBytes() => Footprint.Of(Cycle);
 }
 
 /// <summary>An operator has taken the lock away. This is sent unasked, after the grant.</summary>
 internal sealed record Revoked(string By) : Answer
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(By);
 }

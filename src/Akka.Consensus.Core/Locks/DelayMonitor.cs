@@ -19,7 +19,6 @@ internal class DelayMonitor : ILeaderWatch
 
     private readonly record struct Watch(LockDelay Delay, TimeSpan Deadline);
 
-    /// <inheritdoc/>
     public virtual void Observe(TimeSpan now, Applied applied)
     {
         if (applied.IsWhole ? applied.UpTo < _upTo : !_hasFullState)
@@ -54,7 +53,6 @@ internal class DelayMonitor : ILeaderWatch
         _ending.Clear();
     }
 
-    /// <inheritdoc/>
     public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose) =>
         End(now, delay => propose(new EndDelay(delay.Token, delay.At)));
 

@@ -7,10 +7,8 @@ namespace Akka.Consensus.Core.Locks;
 /// <param name="At">The log index of the loss. If the lock was lost again since, the delay has started again and is not ended.</param>
 internal sealed record EndDelay(FencingToken Token, LogIndex At) : Command
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(2);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(5);

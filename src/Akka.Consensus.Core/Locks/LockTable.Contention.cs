@@ -18,7 +18,6 @@ internal partial class LockTable
     /// <summary>What the claims of one piece of work have in common. Few callers name an owner, but many have a trace.</summary>
     private readonly record struct Work(OwnerId Owner, string? Trace);
 
-    /// <inheritdoc/>
     public string? NodeOf(SessionId session) => _callers.NodeOf(session);
 
     /// <summary>The caller of a holder or a waiter; null if this node knows nothing of it.</summary>

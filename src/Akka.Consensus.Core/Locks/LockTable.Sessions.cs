@@ -31,7 +31,6 @@ internal partial class LockTable : IRequestStateMachine
     /// </summary>
     public int RequestsOf(SessionId session) => CountOf(session) + _revoked.CountOf(session);
 
-    /// <inheritdoc/>
     public Answer Apply(LogIndex index, RequestId id, Request request)
     {
         switch (request)
@@ -62,7 +61,6 @@ internal partial class LockTable : IRequestStateMachine
         }
     }
 
-    /// <inheritdoc/>
     public void Apply(LogIndex index, Command command)
     {
         if (command is EndDelay end)
@@ -75,10 +73,8 @@ internal partial class LockTable : IRequestStateMachine
             throw new InvariantException($"a command of an unknown kind is in the log: {command.GetType().Name}");
     }
 
-    /// <inheritdoc/>
     public void Opened(LogIndex index, SessionView session) => Record(index, LockEventKind.Opened, session, by: null);
 
-    /// <inheritdoc/>
     public void Ended(LogIndex index, SessionView session, SessionEnd how, string? by)
     {
         Record(index, how switch
@@ -92,7 +88,6 @@ internal partial class LockTable : IRequestStateMachine
         _callers.End(session.Session);
     }
 
-    /// <inheritdoc/>
     public IReadOnlyList<Notice> TakeNotices()
     {
         if (_notices.Count == 0)
@@ -102,7 +97,6 @@ internal partial class LockTable : IRequestStateMachine
         return notices;
     }
 
-    /// <inheritdoc/>
     public IEnumerable<Notice> Remind(SessionId session, IReadOnlyList<long> waiting)
     {
         foreach (var sequence in waiting)
@@ -115,7 +109,6 @@ internal partial class LockTable : IRequestStateMachine
             yield return new Notice(new RequestId(session, sequence), new Revoked(by));
     }
 
-    /// <inheritdoc/>
     public ReplicaAnswer Answer(TimeSpan now, LogIndex applied, Query query) => query switch
     {
         ContentionQuery contention => Answer(now, contention),
@@ -123,14 +116,12 @@ internal partial class LockTable : IRequestStateMachine
         _ => new QueryAnswers(this, History, Queries).Answer(now, applied, query),
     };
 
-    /// <inheritdoc/>
     public IEnumerable<IWatched> Watched()
     {
         var delays = Delays.Select(IWatched (d) => new DelayChange(d, IsOver: false));
         return MemberLocks.Of(this) is { All.Count: > 0 } members ? delays.Append(members) : delays;
     }
 
-    /// <inheritdoc/>
     public IEnumerable<IWatched> TakeChanges()
     {
         foreach (var happened in _events)
@@ -146,7 +137,6 @@ internal partial class LockTable : IRequestStateMachine
 
     Answer IRequestStateMachine.ReadAnswer(StateReader reader) => AnswerCodec.Read(reader);
 
-    /// <inheritdoc/>
     public void Read(LogIndex index, StateReader reader)
     {
         _revoked.Read(reader);

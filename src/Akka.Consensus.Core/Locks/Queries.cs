@@ -12,14 +12,12 @@ namespace Akka.Consensus.Core.Locks;
 internal sealed record LockQuery(ClientId Client, long Id, string? Name, string After, bool IsLinearizable)
     : Query(Client, Id, IsLinearizable)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name)) && ResourceName.IsBounded(After);
 }
 
 /// <summary>Asks for the holders and waiters of one lock.</summary>
 internal sealed record QueueQuery(ClientId Client, long Id, string Name, bool IsLinearizable) : Query(Client, Id, IsLinearizable)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && ResourceName.IsBounded(Name);
 }
 
@@ -32,7 +30,6 @@ internal sealed record QueueQuery(ClientId Client, long Id, string Name, bool Is
 internal sealed record EventQuery(ClientId Client, long Id, EventPosition? After, string? Name, bool IsLinearizable)
     : Query(Client, Id, IsLinearizable)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name))
         && (After is not { } after || Command.IsInRange(after.Index.Value) && Command.IsInRange(after.Part));
 }
@@ -40,7 +37,6 @@ internal sealed record EventQuery(ClientId Client, long Id, EventPosition? After
 /// <summary>Asks for the state of a request. Its session may be another one, or may have ended.</summary>
 internal sealed record RequestQuery(ClientId Client, long Id, RequestId Request) : Query(Client, Id, IsLinearizable: true)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Command.IsInRange(Request.Session.Value) && Command.IsInRange(Request.Sequence);
 }
 

@@ -10,10 +10,8 @@ internal abstract record LockRequest : Request
     /// <summary>The lock; of several locks, the first.</summary>
     public abstract string Name { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(1, Name);
 
-    /// <inheritdoc/>
     public override bool IsBounded => ResourceName.IsBounded(Name);
 
     /// <inheritdoc cref="object.ToString"/>
@@ -82,11 +80,9 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
     public LockDemand DemandAt(int index) =>
         index == 0 ? new LockDemand(Name, Mode) { Count = Count, Permits = Permits } : Others[index - 1];
 
-    /// <inheritdoc/>
     public override int Size => base.Size + (Caller?.Size ?? 0)
         + (IsPlain ? 0 : WireSize.Of(2, Value) + WireSize.Of(3) + Others.Sum(o => WireSize.Of(3, o.Name)));
 
-    /// <inheritdoc/>
     public override bool IsBounded => DemandAt(0).IsBounded && IsShort(Value) && Caller?.IsBounded != false
         && (Others.Count == 0 || (Others.Count < MaxDemands && Others.All(d => d.IsBounded)))
         && Command.IsInRange(OwnerId) && Delay >= TimeSpan.Zero && Delay <= MaxDelay;
@@ -98,7 +94,6 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
     public bool IsSound => IsBounded && DemandAt(0).IsSound
         && (Others.Count == 0 || (Others.All(d => d.IsSound) && Demands.DistinctBy(d => d.Name).Count() == DemandCount));
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(Waits ? 2 : 1);
@@ -117,7 +112,6 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
         }
     }
 
-    /// <inheritdoc/>
     protected override bool PrintMembers(StringBuilder builder)
     {
         builder.Append(string.Join(" and ", Demands)).Append(Waits ? ", waits" : ", or nothing");
@@ -130,12 +124,10 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
         return true;
     }
 
-    /// <inheritdoc/>
     public bool Equals(Acquire? other) =>
         other is not null && Waits == other.Waits && OwnerId == other.OwnerId && Delay == other.Delay && Value == other.Value
             && Demands.SequenceEqual(other.Demands);
 
-    /// <inheritdoc/>
     public override int GetHashCode() => (Name, Waits, Mode, OwnerId, Others.Count).GetHashCode();
 }
 
@@ -154,13 +146,10 @@ internal sealed record Release(string Name, long Sequence, FencingToken Token) :
     /// </summary>
     public bool IsLost { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => base.Size + WireSize.Of(2, Note);
 
-    /// <inheritdoc/>
     public override bool IsBounded => base.IsBounded && IsShort(Note) && Command.IsInRange(Sequence) && Command.IsInRange(Token.Value);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(IsLost ? 7 : 3);
@@ -176,10 +165,8 @@ internal sealed record Release(string Name, long Sequence, FencingToken Token) :
 /// <param name="Sequence">The number of the acquire.</param>
 internal sealed record CancelAcquire(string Name, long Sequence) : LockRequest
 {
-    /// <inheritdoc/>
     public override bool IsBounded => base.IsBounded && Command.IsInRange(Sequence);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(4);
@@ -194,16 +181,12 @@ internal sealed record CancelAcquire(string Name, long Sequence) : LockRequest
 /// <param name="By">The operator, for the history and for the holder.</param>
 internal sealed record ForceRelease(string Name, FencingToken Token, string By) : LockRequest
 {
-    /// <inheritdoc/>
     public override int Size => base.Size + WireSize.Of(1, By);
 
-    /// <inheritdoc/>
     public override bool IsBounded => base.IsBounded && IsShort(By) && Command.IsInRange(Token.Value);
 
-    /// <inheritdoc/>
     public override bool IsForOperators => true;
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(5);

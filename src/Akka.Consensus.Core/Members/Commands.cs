@@ -7,10 +7,8 @@ namespace Akka.Consensus.Core.Members;
 /// <param name="IsStopSign">Whether the voters change. Then this is the last entry that the old voters choose (R2).</param>
 internal sealed record Reconfigure(Membership Next, bool IsStopSign) : Command
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Nesting + WireSize.Of(1) + Next.Size;
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(IsStopSign ? 21 : 20);
@@ -34,7 +32,6 @@ internal sealed record BeginEpoch(int Epoch) : Command
     /// <summary>The numbers of the epoch's tokens are above this. It tells two restores of one backup apart.</summary>
     public long Floor { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(Floor == 0 ? 1 : 2);
 
     /// <summary>The floor of an epoch that begins at a time.</summary>
@@ -43,7 +40,6 @@ internal sealed record BeginEpoch(int Epoch) : Command
     /// <summary>The number above which the tokens begin, if this entry is at an index.</summary>
     public long NumberAt(LogIndex index) => Math.Max(index.Value, Math.Min(Floor, MaxFloor));
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(22);
@@ -66,10 +62,8 @@ internal sealed record RaiseTokens(long Floor) : Command
     /// <summary>The number above which the tokens continue. No floor reaches into the bits of the epoch.</summary>
     public long Number => Math.Clamp(Floor, 0, BeginEpoch.MaxFloor);
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(1);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(23);

@@ -209,14 +209,11 @@ internal sealed record Membership
         return this with { Members = Members.RemoveAll(m => ids.Contains(m.Id)), Retired = retired.RemoveRange(forgotten) };
     }
 
-    /// <inheritdoc/>
     public bool Equals(Membership? other) =>
         other is not null && MembershipCodec.ToBytes(this).SequenceEqual(MembershipCodec.ToBytes(other));
 
-    /// <inheritdoc/>
     public override int GetHashCode() => Revision.GetHashCode();
 
-    /// <inheritdoc/>
     public override string ToString() =>
         $"revision {Revision}, configuration {Configuration}: {string.Join(", ", Members.Select(m => $"{m.Id} {m.Role}"))}";
 }

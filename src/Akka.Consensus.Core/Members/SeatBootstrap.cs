@@ -21,10 +21,8 @@ internal sealed class SeatBootstrap(NodeId self, int voters, TimeSpan timeout, b
 
     private bool MayFound => isFounder && !HasMetMember;
 
-    /// <inheritdoc/>
     public override Hello Greet(NewJournal journal) => new(Voters, IsMember: false, Founder: null, IsReply: false);
 
-    /// <inheritdoc/>
     public override void Tick(TimeSpan now, NewJournal journal, IReadOnlyList<Greeting> heard, Effects effects)
     {
         // A pledge with one voter is chosen as soon as it is stored.
@@ -39,6 +37,5 @@ internal sealed class SeatBootstrap(NodeId self, int voters, TimeSpan timeout, b
         }
     }
 
-    /// <inheritdoc/>
     public override string? DescribeWait(NewJournal journal, IReadOnlyList<Greeting> heard) => MayFound ? null : WaitsForGroup;
 }

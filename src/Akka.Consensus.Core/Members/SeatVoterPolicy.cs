@@ -12,7 +12,6 @@ namespace Akka.Consensus.Core.Members;
 /// <param name="most">The number to which the voters grow, two at a time, if there are enough nodes.</param>
 internal class SeatVoterPolicy(NodeId leader, int fewest, int most) : VoterPolicy(fewest, most)
 {
-    /// <inheritdoc/>
     public override ImmutableArray<NodeId>? Replace(List<Candidate> voters, List<Candidate> spares)
     {
         if (base.Replace(voters, spares) is { } next)
@@ -29,7 +28,6 @@ internal class SeatVoterPolicy(NodeId leader, int fewest, int most) : VoterPolic
         return IfChanged(voters, [last]);
     }
 
-    /// <inheritdoc/>
     protected override int StepTowards(int wanted, int voters, int spares) =>
         wanted < voters ? voters - 2 : voters + Math.Min(wanted - voters, spares) / 2 * 2;
 }

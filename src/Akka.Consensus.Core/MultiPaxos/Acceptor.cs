@@ -70,10 +70,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
 
     private ChainedLog Log => state.Log;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => state.Recover(stored);
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
         state.Begin(effects);
@@ -86,10 +84,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
             NotifyLocalRoles(effects);
     }
 
-    /// <inheritdoc/>
     public Pace Pace => VotingPermission.IsAdmitted && _transfer.Ballot is null && !_follower.IsActive ? Pace.Idle : Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         _transfer.Tick();
@@ -98,7 +94,6 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
         SendVotingStatus(effects);
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         var before = Membership;

@@ -20,7 +20,6 @@ internal abstract class FollowerState
     /// <summary>It has promised. The log is not sent: phase 1 is not over, or the acceptor must first catch up.</summary>
     public sealed class Promised(Promise promise) : FollowerState
     {
-        /// <inheritdoc/>
         public override Promise Promise => promise;
     }
 
@@ -29,7 +28,6 @@ internal abstract class FollowerState
     /// <param name="agreed">The last index at which its log is known, from its promise, to agree with this ballot's log.</param>
     public sealed class Replicating(Promise promise, LogIndex agreed) : FollowerState
     {
-        /// <inheritdoc/>
         public override Promise Promise => promise;
 
         /// <summary>The last index at which its log is known, from its promise, to agree with this ballot's log.</summary>

@@ -19,14 +19,12 @@ internal abstract class Phase
     /// <summary>Phase 1: fetching the end of the log from the acceptor that is ahead.</summary>
     public sealed class Adopting(AdoptedLog adopted) : Phase
     {
-        /// <inheritdoc/>
         public override AdoptedLog Adopted => adopted;
     }
 
     /// <summary>Phase 2: leading the log.</summary>
     public sealed class Leading(AdoptedLog adopted, Replication replication) : Phase
     {
-        /// <inheritdoc/>
         public override AdoptedLog Adopted => adopted;
 
         /// <summary>Sends the log to the acceptors.</summary>

@@ -6,7 +6,6 @@ namespace Akka.Consensus.Core.Replica;
 internal sealed record FetchBackup(ClientId Client, long Number, NodeId Node, LogIndex AtLeast, FetchSnapshot Piece)
     : OperatorRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Node.IsSound && Command.IsInRange(AtLeast.Value) && Command.IsInRange(Piece.Index.Value)
         && Piece.Offset is >= 0 and <= 1 << 30;
 }

@@ -36,14 +36,12 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     /// <summary>The state machine.</summary>
     public IStateMachine State => state;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored)
     {
         if (stored is Snapshot snapshot)
             learner.Recover(snapshot);
     }
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
         effects.Send(RoleAddress.Proposer(self), new LearnerStarted());
@@ -55,7 +53,6 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         learner.Ask(effects);
     }
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         learner.Tick(now, effects);
@@ -79,10 +76,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         state.FlushAnswers(effects);
     }
 
-    /// <inheritdoc/>
     public Pace Pace => learner.IsFetching || _held.IsBehind(Applied) ? Pace.Busy : Pace.Slow;
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)

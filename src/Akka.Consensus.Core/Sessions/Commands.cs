@@ -14,10 +14,8 @@ internal sealed record OpenSession(ClientId Client, long Nonce, TimeSpan TimeToL
     /// <summary>Whether an operator's client opens it. Then it is admitted even if the limits for other clients are reached.</summary>
     public bool IsOperators { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Nesting + WireSize.Of(3, Client.Value) + ClientSecret.Size;
 
-    /// <inheritdoc/>
     public override bool IsSoundFrom(ClientId client) => Client == client && IsInRange(Nonce) && IsInRange(TimeToLive.Ticks);
 
     /// <inheritdoc/>
@@ -26,10 +24,8 @@ internal sealed record OpenSession(ClientId Client, long Nonce, TimeSpan TimeToL
     /// </remarks>
     public override CommandKey? FindKey() => new CommandKey(typeof(OpenSession), Client, 0, 0, Secret);
 
-    /// <inheritdoc/>
     public override Command AskedBy(bool isOperators) => IsOperators && !isOperators ? this with { IsOperators = false } : this;
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(IsOperators ? 9 : 1);
@@ -53,16 +49,12 @@ internal sealed record CloseSession(ClientId Client, SessionId Session) : Comman
     /// <summary>The secret of the session. With a wrong one the command does nothing.</summary>
     public ClientSecret Secret { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Nesting + WireSize.Of(2, Client.Value) + ClientSecret.Size;
 
-    /// <inheritdoc/>
     public override bool IsSoundFrom(ClientId client) => Client == client && IsInRange(Session.Value);
 
-    /// <inheritdoc/>
     public override CommandKey? FindKey() => new CommandKey(typeof(CloseSession), Client, Session.Value, 0, Secret);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(IsLost ? 8 : 2);
@@ -76,10 +68,8 @@ internal sealed record CloseSession(ClientId Client, SessionId Session) : Comman
 /// <summary>Ends a session, because the leader has not heard from it for its time to live.</summary>
 internal sealed record ExpireSession(SessionId Session) : Command
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(1);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(3);
@@ -97,25 +87,19 @@ internal sealed record SessionRequest(SessionId Session, long Sequence, long Ack
     /// <summary>The secret of the session. With a wrong one the request does nothing.</summary>
     public ClientSecret Secret { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Nesting + WireSize.Of(3) + Body.Size + ClientSecret.Size;
 
     /// <summary>Whether its values are within the limits, so that every voter can read it from a message.</summary>
     public bool IsBounded => IsInRange(Session.Value) && IsInRange(Sequence) && IsInRange(Acknowledged) && Body.IsBounded;
 
-    /// <inheritdoc/>
     public override bool IsSoundFrom(ClientId client) => IsBounded;
 
-    /// <inheritdoc/>
     public override CommandKey? FindKey() => new CommandKey(typeof(SessionRequest), default, Session.Value, Sequence, Secret);
 
-    /// <inheritdoc/>
     public override bool MayBeSlow() => Body.MayBeSlow();
 
-    /// <inheritdoc/>
     public override IMessage? FindRefusal() => Body.IsForOperators ? new NotPermitted(Session, Sequence) : null;
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(4);

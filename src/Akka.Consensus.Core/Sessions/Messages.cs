@@ -18,7 +18,6 @@ internal sealed record KeepAlive(ClientId Client, SessionId Session, long Number
     /// <summary>How many requests it may name. If there are more, the next keep-alive names the others.</summary>
     public const int MaxWaiting = 1024;
 
-    /// <inheritdoc/>
     public override bool IsSound =>
         base.IsSound && Command.IsInRange(Session.Value) && Command.IsInRange(Number) && Waiting.Count <= MaxWaiting
         && Waiting.All(Command.IsInRange);

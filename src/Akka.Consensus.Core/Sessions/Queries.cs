@@ -7,7 +7,6 @@ namespace Akka.Consensus.Core.Sessions;
 /// <param name="IsLinearizable">Whether the answer must include every change completed before the query.</param>
 internal sealed record SessionQuery(ClientId Client, long Id, SessionId After, bool IsLinearizable) : Query(Client, Id, IsLinearizable)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Command.IsInRange(After.Value);
 }
 

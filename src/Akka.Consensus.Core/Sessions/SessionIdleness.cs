@@ -19,10 +19,8 @@ internal readonly record struct SessionIdleness(LogIndex At, TimeSpan Length)
 /// <param name="Length">How long the session had been silent when this was proposed; zero if it was heard again.</param>
 internal sealed record ReportSessionIdle(SessionId Session, TimeSpan Length) : Command
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Nesting + WireSize.Of(2);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(7);

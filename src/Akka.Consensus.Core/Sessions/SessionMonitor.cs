@@ -51,7 +51,6 @@ internal class SessionMonitor : ILeaderWatch
     /// <summary>The log index up to which the sessions are known here.</summary>
     public LogIndex UpTo { get; private set; }
 
-    /// <inheritdoc/>
     public void Observe(TimeSpan now, Applied applied)
     {
         if (applied.IsWhole ? applied.UpTo < UpTo : !_hasFullState)
@@ -88,21 +87,18 @@ internal class SessionMonitor : ILeaderWatch
         }
     }
 
-    /// <inheritdoc/>
     public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
     {
         Expire(now, session => propose(new ExpireSession(session)));
         ReportIdle(now, IdleReportTimeouts * electionTimeout, (session, length) => propose(new ReportSessionIdle(session, length)));
     }
 
-    /// <inheritdoc/>
     public void Hear(TimeSpan now, ClientMessage message)
     {
         if (message is KeepAlive alive)
             Hear(now, alive.Session, alive.Secret);
     }
 
-    /// <inheritdoc/>
     public bool Answer(ClientMessage message, Func<Command, bool> propose, Effects effects)
     {
         if (message is not KeepAlive alive)

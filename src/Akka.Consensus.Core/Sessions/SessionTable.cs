@@ -69,7 +69,6 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     /// <remarks>Includes the sessions' secrets. Only the leader may see them, never a client.</remarks>
     public IReadOnlyList<IWatched> Watched() => [.. _order.Select(IWatched (id) => _sessions[id].Watched), .. inner.Watched()];
 
-    /// <inheritdoc/>
     public IReadOnlyList<IWatched> TakeChanges()
     {
         IReadOnlyList<IWatched> changes = [.. _changes, .. inner.TakeChanges()];
@@ -77,7 +76,6 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         return changes;
     }
 
-    /// <inheritdoc/>
     public void Apply(TimeSpan now, LogIndex index, Command command, Effects effects)
     {
         inner.Now = now;
@@ -124,14 +122,12 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         QueueNotices();
     }
 
-    /// <inheritdoc/>
     public void FlushAnswers(Effects effects)
     {
         QueueNotices();
         _answers.Send(_applied, MaxAnswerBytes, effects);
     }
 
-    /// <inheritdoc/>
     public void Answer(TimeSpan now, LogIndex applied, ClientMessage asked, Effects effects)
     {
         switch (asked)
@@ -190,7 +186,6 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         inner.Write(writer);
     }
 
-    /// <inheritdoc/>
     public void Read(LogIndex index, StateReader reader)
     {
         try

@@ -25,23 +25,18 @@ internal class Acceptor(NodeId self, AcceptorState state) : IRole
     /// <summary>The stored state.</summary>
     public AcceptorState State => state;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => state.Recover(stored);
 
-    /// <inheritdoc/>
     public virtual void Start(TimeSpan now, Effects effects) => GetVotingStatus(effects);
 
-    /// <inheritdoc/>
     public virtual Pace Pace => IsAdmitted ? Pace.Idle : Pace.Busy;
 
-    /// <inheritdoc/>
     public virtual void Tick(TimeSpan now, Effects effects)
     {
         if (!IsAdmitted)
             GetVotingStatus(effects);
     }
 
-    /// <inheritdoc/>
     public virtual void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)

@@ -5,13 +5,11 @@ namespace Akka.Consensus.Core.SinglePaxos;
 /// <param name="Part">The participant; empty for a register.</param>
 internal readonly record struct InstanceId(string Name, string Part = "") : IComparable<InstanceId>
 {
-    /// <inheritdoc/>
     public int CompareTo(InstanceId other)
     {
         var names = string.CompareOrdinal(Name, other.Name);
         return names != 0 ? names : string.CompareOrdinal(Part, other.Part);
     }
 
-    /// <inheritdoc/>
     public override string ToString() => Part.Length == 0 ? Name : $"{Name}/{Part}";
 }

@@ -26,23 +26,18 @@ internal class Learner(NodeId self, RegisterLimits limits) : IRole
     /// <summary>The value of a register; null if this learner knows none.</summary>
     public Value? Find(InstanceId instance) => _values.GetValueOrDefault(instance);
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => Learn(((Learned)stored).Values);
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects) => _waiters.Start(now);
 
-    /// <inheritdoc/>
     public Pace Pace => _waiters.Count == 0 ? Pace.Idle : Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         foreach (var message in _waiters.Remind(now))
             effects.Send(Proposer, message);
     }
 
-    /// <inheritdoc/>
     public virtual void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)

@@ -76,14 +76,12 @@ internal sealed record Open(InstanceId Instance, long Number) : IMessage;
 /// <param name="Name">The register.</param>
 internal abstract record RegisterRequest(ClientId Client, long Number, string Name) : NumberedRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && RegisterLimits.IsName(Name);
 }
 
 /// <summary>Proposes a value, and asks which value is chosen.</summary>
 internal sealed record Decide(ClientId Client, long Number, string Name, Value Value) : RegisterRequest(Client, Number, Name)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Value.Length <= RegisterLimits.MaxValueBytes;
 }
 
@@ -113,7 +111,6 @@ internal sealed record VotesPage(FetchVotes Asked, bool IsMerged, IReadOnlyList<
 /// <summary>Asks the acceptor of a node for a page of its last votes, for a backup.</summary>
 internal sealed record ListVotes(ClientId Client, long Number, NodeId Node, FetchVotes Page) : OperatorRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Node.IsSound && Command.IsInRange(Page.Configuration)
         && (Page.After.Length == 0 || RegisterLimits.IsName(Page.After));
 }

@@ -40,10 +40,8 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     /// <summary>The ballots in progress.</summary>
     public IReadOnlyList<Attempt> Attempts => _attempts;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => rounds.Recover((RoundsReserved)stored);
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
         // Reports to a quorum read from before the restart must not match a new one.
@@ -51,11 +49,9 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
         GetVotingStatus(effects);
     }
 
-    /// <inheritdoc/>
     public virtual Pace Pace =>
         _isAdmitted && _attempts.Count == 0 && _read is null && _proposals.Count == 0 && _questions.Count == 0 ? Pace.Idle : Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         if (!_isAdmitted)
@@ -67,7 +63,6 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
         Begin(now, effects);
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)

@@ -19,13 +19,11 @@ internal class RegisterAcceptor(NodeId self, Acceptor acceptor, AcceptedSecret o
     // The instances when a first page was last asked for. A reader needs none that are newer than its own first page.
     private InstanceId[]? _listed;
 
-    /// <inheritdoc/>
     public Pace Pace => _merge is null ? acceptor.Pace : Pace.Busy;
 
     /// <summary>The membership that is durable on this node.</summary>
     protected Membership Membership => _status.Membership;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored)
     {
         if (stored is VotesMerged merged)
@@ -34,17 +32,14 @@ internal class RegisterAcceptor(NodeId self, Acceptor acceptor, AcceptedSecret o
             acceptor.Recover(stored);
     }
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects) => acceptor.Start(now, effects);
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         acceptor.Tick(now, effects);
         _merge?.Ask(effects);
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)

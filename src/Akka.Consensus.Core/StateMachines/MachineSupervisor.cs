@@ -36,7 +36,6 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     /// <summary>Whether every member understands the entries of format 3.</summary>
     protected virtual bool HasThirdFormat => Membership.Level >= Versions.Third;
 
-    /// <inheritdoc/>
     public void Observe(TimeSpan now, Applied applied)
     {
         _applied = LogIndex.Max(_applied, applied.UpTo);
@@ -48,7 +47,6 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
             _machines.Remove(name);
     }
 
-    /// <inheritdoc/>
     public void Elected(TimeSpan now)
     {
         foreach (var machine in _machines.Values)
@@ -92,7 +90,6 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
         return refusal is { } reason ? request with { Body = new RefuseCommand(reason) } : command;
     }
 
-    /// <inheritdoc/>
     public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
     {
         if (!HasThirdFormat)

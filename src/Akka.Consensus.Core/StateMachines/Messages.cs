@@ -22,7 +22,6 @@ internal abstract record MachineCommand(string Name) : Command
     /// <summary>Identifies the operator's request that this entry carries out; 0 for none.</summary>
     public long Request { get; init; }
 
-    /// <inheritdoc/>
     public override int Size => WireSize.Nesting + WireSize.Of(4, Name, Text);
 
     /// <summary>Its text besides the name; empty for none.</summary>
@@ -31,7 +30,6 @@ internal abstract record MachineCommand(string Name) : Command
     /// <summary>Its kind, and its numbers.</summary>
     protected abstract (int Kind, long First, long Second) Numbers { get; }
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         var (kind, first, second) = Numbers;
@@ -47,17 +45,14 @@ internal abstract record MachineCommand(string Name) : Command
 /// </summary>
 internal sealed record CheckMachine(string Name, MachineTerms Terms) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override string Text => Terms.Locale;
 
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (31, Terms.Version, Terms.Limit);
 }
 
 /// <summary>The command at an earlier index counts as failed, and is not applied.</summary>
 internal sealed record SkipCommand(string Name, LogIndex Index) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (32, Index.Value, 0);
 }
 
@@ -67,45 +62,38 @@ internal sealed record SkipCommand(string Name, LogIndex Index) : MachineCommand
 /// <param name="Round">Identifies this hold in confirmations. It is higher than that of every earlier hold.</param>
 internal sealed record HoldCommand(string Name, LogIndex Index, LogIndex Round) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (36, Index.Value, Round.Value);
 }
 
 /// <summary>Ends a hold without a skip.</summary>
 internal sealed record ResumeMachine(string Name) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (37, 0, 0);
 }
 
 /// <summary>Names a running process. No earlier process of its node can have seen this entry, or any later one.</summary>
 internal sealed record EnrollInstance(string Name, long Instance) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (38, Instance, 0);
 }
 
 /// <summary>Drops the state. The name stays taken, or a voter that still has it registered would install it again, empty.</summary>
 internal sealed record RetireMachine(string Name) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (33, 0, 0);
 }
 
 /// <summary>Frees the name of a retired state machine, which no voter has registered any more.</summary>
 internal sealed record ForgetMachine(string Name) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (34, 0, 0);
 }
 
 /// <summary>Every replica takes the state of one node, unless it had the same digest at the same check.</summary>
 internal sealed record RepairMachine(string Name, NodeId Source, LogIndex Checked, long Digest) : MachineCommand(Name)
 {
-    /// <inheritdoc/>
     protected override string Text => Source.Value;
 
-    /// <inheritdoc/>
     protected override (int, long, long) Numbers => (35, Checked.Value, Digest);
 }
 
@@ -150,7 +138,6 @@ internal sealed record ManageMachine(ClientId Client, long Number, long Request,
     /// <summary>The member whose state repairs the others; null for one of the majority.</summary>
     public NodeId? Source { get; init; }
 
-    /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Request > 0 && Command.IsInRange(Request) && StateMachineLimits.IsName(Name)
         && Enum.IsDefined(Action) && Command.IsInRange(Index.Value) && Source?.IsSound != false;
 }

@@ -19,7 +19,6 @@ internal readonly record struct MachineAddress(string Name, int Version)
             ? new MachineAddress(text[..at], version)
             : new MachineAddress(text, Version: 1);
 
-    /// <inheritdoc/>
     public override string ToString() => Version > 1 ? string.Create(CultureInfo.InvariantCulture, $"{Name}{Separator}{Version}") : Name;
 }
 
@@ -28,13 +27,10 @@ internal readonly record struct MachineAddress(string Name, int Version)
 /// <param name="Command">The command.</param>
 internal sealed record ApplyCommand(string StateMachine, Value Command) : Request
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(0, StateMachine) + WireSize.Nesting + Command.Length;
 
-    /// <inheritdoc/>
     public override bool IsBounded => StateMachineLimits.IsName(StateMachine) && Command.Length <= StateMachineLimits.MaxBytes;
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(8);
@@ -42,7 +38,6 @@ internal sealed record ApplyCommand(string StateMachine, Value Command) : Reques
         fingerprint.Add(Command.Bytes.Span);
     }
 
-    /// <inheritdoc/>
     protected override bool PrintMembers(StringBuilder builder)
     {
         builder.Append(StateMachine).Append(", ").Append(Command.Length).Append(" bytes");
@@ -53,13 +48,10 @@ internal sealed record ApplyCommand(string StateMachine, Value Command) : Reques
 /// <summary>The answer of a state machine of the application.</summary>
 internal sealed record CommandResult(Value Result) : Answer
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(1) + Result.Length;
 
-    /// <inheritdoc/>
     public override long CountBytes() => Result.Length;
 
-    /// <inheritdoc/>
     public override string ToString() => $"CommandResult of {Result.Length} bytes";
 }
 
@@ -102,14 +94,12 @@ internal sealed record NoSuchStateMachine(Refusal Reason = Refusal.NotInstalled)
 /// </summary>
 internal sealed record RefuseCommand(Refusal Reason) : Request
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(1);
 
     /// <inheritdoc/>
     /// <remarks>No client may send it: a voter of format 2 could not read it.</remarks>
     public override bool IsBounded => false;
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(30);
@@ -126,7 +116,6 @@ internal sealed record RefuseCommand(Refusal Reason) : Request
 internal sealed record StateMachineQuery(ClientId Client, long Id, string StateMachine, Value Question, bool IsLinearizable)
     : Query(Client, Id, IsLinearizable)
 {
-    /// <inheritdoc/>
     public override bool IsSound =>
         base.IsSound && StateMachineLimits.IsName(StateMachine) && Question.Length <= StateMachineLimits.MaxBytes;
 }

@@ -10,10 +10,8 @@ namespace Akka.Consensus.Core.StateMachines;
 /// <param name="Kind">Its kind.</param>
 internal sealed record InstallStateMachine(string Name, string Kind) : Command
 {
-    /// <inheritdoc/>
     public override int Size => WireSize.Of(0, Name, Kind);
 
-    /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(10);
@@ -43,7 +41,6 @@ internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine
     private readonly HashSet<string> _proposed = new(StringComparer.Ordinal);
     private TimeSpan _electedAt;
 
-    /// <inheritdoc/>
     public void Observe(TimeSpan now, Applied applied)
     {
         if (applied.IsWhole)
@@ -57,14 +54,12 @@ internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine
         }
     }
 
-    /// <inheritdoc/>
     public void Elected(TimeSpan now)
     {
         _proposed.Clear();
         _electedAt = now;
     }
 
-    /// <inheritdoc/>
     public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
     {
         if (now - _electedAt < WaitForFormat && lacksThirdFormat?.Invoke() == true)

@@ -56,7 +56,6 @@ internal partial class StateMachineTable
         return null;
     }
 
-    /// <inheritdoc/>
     public void Write(StateWriter writer, Answer answer)
     {
         switch (answer)
@@ -81,7 +80,6 @@ internal partial class StateMachineTable
         }
     }
 
-    /// <inheritdoc/>
     public Answer ReadAnswer(StateReader reader)
     {
         if (reader.PeekNumber() >= 0)
@@ -97,7 +95,6 @@ internal partial class StateMachineTable
         };
     }
 
-    /// <inheritdoc/>
     public void Write(StateWriter writer)
     {
         if (_installed.Values.FirstOrDefault(m => m.Lane is { IsUnsaved: true }) is { } unsaved)
@@ -128,7 +125,6 @@ internal partial class StateMachineTable
         writer.Write(length);
     }
 
-    /// <inheritdoc/>
     public void Forget()
     {
         inner.Forget();
@@ -138,7 +134,6 @@ internal partial class StateMachineTable
         _results = new PendingResults();
     }
 
-    /// <inheritdoc/>
     public void Read(LogIndex index, StateReader reader)
     {
         inner.Read(index, reader);

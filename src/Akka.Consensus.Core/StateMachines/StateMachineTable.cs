@@ -51,22 +51,17 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     /// <summary>Set by entries that a restart had better not replay. Whoever takes the snapshot resets it.</summary>
     public bool NeedsSnapshot { get; set; }
 
-    /// <inheritdoc/>
     public SessionLimits Limits => inner.Limits;
 
-    /// <inheritdoc/>
     public SessionUsage Usage => inner.Usage;
 
-    /// <inheritdoc/>
     public QueryLimits Queries => inner.Queries;
 
-    /// <inheritdoc/>
     public TimeSpan Now
     {
         set => inner.Now = value;
     }
 
-    /// <inheritdoc/>
     public Answer Apply(LogIndex index, RequestId id, Request request) => request switch
     {
         ApplyCommand apply => Apply(index, id, apply),
@@ -74,7 +69,6 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         _ => inner.Apply(index, id, request),
     };
 
-    /// <inheritdoc/>
     public void Apply(LogIndex index, Command command)
     {
         switch (command)
@@ -114,16 +108,12 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         return touched;
     }
 
-    /// <inheritdoc/>
     public Answer? FindResult(RequestId id) => _results.Find(id);
 
-    /// <inheritdoc/>
     public void Acknowledged(SessionId session, long upTo) => _results.Remove(session, upTo);
 
-    /// <inheritdoc/>
     public void Opened(LogIndex index, SessionView session) => inner.Opened(index, session);
 
-    /// <inheritdoc/>
     public void Ended(LogIndex index, SessionView session, SessionEnd how, string? by)
     {
         inner.Ended(index, session, how, by);
@@ -135,7 +125,6 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         }
     }
 
-    /// <inheritdoc/>
     public IReadOnlyList<Notice> TakeNotices()
     {
         if (_notices.Count == 0)
@@ -145,16 +134,12 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         return notices;
     }
 
-    /// <inheritdoc/>
     public IEnumerable<Notice> Remind(SessionId session, IReadOnlyList<long> waiting) => inner.Remind(session, waiting);
 
-    /// <inheritdoc/>
     public int CountOf(SessionId session) => inner.CountOf(session);
 
-    /// <inheritdoc/>
     public string? NodeOf(SessionId session) => inner.NodeOf(session);
 
-    /// <inheritdoc/>
     public ReplicaAnswer? Answer(TimeSpan now, LogIndex applied, Query query)
     {
         if (query is not StateMachineQuery asked)
@@ -162,10 +147,8 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         return Answer(now, applied, asked) is { } answer ? new StateMachineQueryAnswer(asked.Id, answer) : null;
     }
 
-    /// <inheritdoc/>
     public IEnumerable<IWatched> Watched() => inner.Watched().Concat(_installed.Keys.Select(n => new InstalledStateMachine(n)));
 
-    /// <inheritdoc/>
     public IEnumerable<IWatched> TakeChanges()
     {
         IReadOnlyList<IWatched> changes = [.. inner.TakeChanges(), .. _changes];

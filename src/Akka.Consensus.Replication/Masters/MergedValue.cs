@@ -53,7 +53,6 @@ internal sealed record MergedValue(MergedEntry Entry) : IReplicatedData<MergedVa
         return With([written], Discarded);
     }
 
-    /// <inheritdoc/>
     public MergedValue Merge(MergedValue other)
     {
         var all = Entry.Values.Concat(other.Entry.Values).DistinctBy(v => v.Version).ToList();
@@ -61,7 +60,6 @@ internal sealed record MergedValue(MergedEntry Entry) : IReplicatedData<MergedVa
             Entry.Discarded.Concat(other.Entry.Discarded));
     }
 
-    /// <inheritdoc/>
     public IReplicatedData Merge(IReplicatedData other) => Merge((MergedValue)other);
 
     private static bool Knew(ConcurrentValue writer, long version) =>

@@ -33,19 +33,14 @@ internal sealed class MapStateMachine
     // The version of the last change. It only rises, so no key ever has a version twice.
     private long _position;
 
-    /// <inheritdoc/>
     public string Kind => "Akka.Consensus.Replication.Map";
 
-    /// <inheritdoc/>
     public int Version => CompleteVersion;
 
-    /// <inheritdoc/>
     public int FirstVersion => CompleteVersion;
 
-    /// <inheritdoc/>
     public int VersionInEffect { get; set; } = 1;
 
-    /// <inheritdoc/>
     public CallContext Context { private get; set; } = new(MachineTerms.None);
 
     private bool IsComplete => VersionInEffect >= CompleteVersion;
@@ -53,7 +48,6 @@ internal sealed class MapStateMachine
     /// <summary>The bytes that are set aside for the history, so that the watches of a full map still work.</summary>
     private long HistoryRoom => Math.Clamp(Context.Terms.Limit / HistoryShare, 0, History.MaxBytes);
 
-    /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)
     {
         var parsed = MapCommand.Parser.ParseFrom(command.Span);
@@ -71,7 +65,6 @@ internal sealed class MapStateMachine
             : throw new InvalidOperationException($"the map refused a write ({result.Failure}) from a client of an older release");
     }
 
-    /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
         var (asked, answer) = (MapQuery.Parser.ParseFrom(query.Span), new MapAnswer { Position = _position });
@@ -97,7 +90,6 @@ internal sealed class MapStateMachine
         return answer.ToByteArray();
     }
 
-    /// <inheritdoc/>
     public byte[]? FindNext(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer)
     {
         var (asked, found) = (MapQuery.Parser.ParseFrom(query.Span), MapAnswer.Parser.ParseFrom(answer.Span));
@@ -116,17 +108,14 @@ internal sealed class MapStateMachine
             Commit([new Entry { Key = key, Version = _position + 1, IsRemoved = true }]);
     }
 
-    /// <inheritdoc/>
     public ReadOnlyMemory<byte> Save() => SavedMapWriter.Write(_position, _keys.Entries, _history.Changes).Join();
 
-    /// <inheritdoc/>
     public Func<SavedState> Freeze()
     {
         var (position, entries, changes) = (_position, _keys.Entries, _history.Changes);
         return () => WithDigest(SavedMapWriter.Write(position, entries, changes));
     }
 
-    /// <inheritdoc/>
     public void Restore(ReadOnlyMemory<byte> saved)
     {
         var map = SavedMap.Parser.ParseFrom(saved.Span);

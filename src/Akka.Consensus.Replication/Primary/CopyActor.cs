@@ -34,7 +34,6 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <inheritdoc/>
     public void Store(MapEvent stored, Action durable)
     {
         _values += ValuesIn(stored);
@@ -43,13 +42,10 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
         PersistAsync(stored, _ => _writes.Written());
     }
 
-    /// <inheritdoc/>
     public void WhenDurable(Action then) => _writes.Run(then);
 
-    /// <inheritdoc/>
     public void Send(string node, MapMessage payload) => _places.Send(node, payload, Self);
 
-    /// <inheritdoc/>
     public void Warn(string text) => _log.Warning("Map {0}: {1}", _map, text);
 
     protected override void OnRecover(object message)

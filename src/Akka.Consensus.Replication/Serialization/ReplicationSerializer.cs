@@ -26,10 +26,8 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
 
     private readonly GroupKey? _key = GroupKey.Of(system.Settings.Config);
 
-    /// <inheritdoc/>
     public override int Identifier => 2712;
 
-    /// <inheritdoc/>
     public override string Manifest(object o) => o switch
     {
         MapMessage => _key is null ? MessageManifest : SealedMessageManifest,
@@ -42,7 +40,6 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         _ => throw Unknown(o.GetType().ToString()),
     };
 
-    /// <inheritdoc/>
     public override byte[] ToBinary(object obj) => obj switch
     {
         MapMessage payload => _key is null ? payload.ToByteArray() : _key.Seal(payload.ToByteArray()),
@@ -52,7 +49,6 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         _ => throw Unknown(obj.GetType().ToString()),
     };
 
-    /// <inheritdoc/>
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest, _key);
 
     /// <summary>Deserializes without an ActorSystem.</summary>

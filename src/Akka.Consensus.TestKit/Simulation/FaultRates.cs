@@ -60,7 +60,6 @@ internal sealed class FaultRates
         return new FaultRates([.. rates]);
     }
 
-    /// <inheritdoc/>
     public override string ToString() => string.Join(", ", Active.Select(f => $"{FaultTable.Name(f)} {Describe(f)}"));
 
     private string Describe(Fault fault) => FaultTable.Rows[(int)fault].Measure == Measure.Interval

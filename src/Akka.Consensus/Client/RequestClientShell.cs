@@ -29,10 +29,8 @@ internal sealed class RequestClientShell(ClientSettings settings, ClientRuntime 
     // New after each restart, so that a late answer to the previous incarnation is not taken for an answer to this one.
     private readonly (ClientId Name, ClientSecret Secret) _id = runtime.NewName();
 
-    /// <inheritdoc/>
     public RoleAddress Address => RoleAddress.Client(_id.Name);
 
-    /// <inheritdoc/>
     public bool IsIdle => _core.Count == 0;
 
     /// <summary>Fails all calls.</summary>
@@ -46,7 +44,6 @@ internal sealed class RequestClientShell(ClientSettings settings, ClientRuntime 
         }
     }
 
-    /// <inheritdoc/>
     public bool Receive(object message)
     {
         // This shell also serves other callers: a failure must affect only the request that caused it.

@@ -25,36 +25,26 @@ internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
         _snapshots = snapshots;
     }
 
-    /// <inheritdoc />
     public IJournalRows Rows => this;
 
-    /// <inheritdoc />
     public string Name => _journal.Name;
 
-    /// <inheritdoc />
     public HighWaterMark Mark => _journal.Mark;
 
-    /// <inheritdoc />
     public bool IsDamage(Exception failure) => SqliteFailures.IsDamage(failure);
 
-    /// <inheritdoc />
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SqlSnapshotTable(system, this);
 
-    /// <inheritdoc />
     public DbConnection OpenSnapshots() => _snapshots.Connect();
 
-    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => _journal.OpenTable(system);
 
-    /// <inheritdoc />
     public string? Notice => _snapshots.PutAside is { } aside
         ? $"The snapshots were damaged and have been moved to {aside}. This node will fetch a snapshot from another node."
         : null;
 
-    /// <inheritdoc />
     public JournalHold Hold => _journal.Hold;
 
-    /// <inheritdoc />
     public WriteFence Fence => WriteFence.None;
 
     /// <summary>Locks the directory, then opens and checks the files, or creates them.</summary>
@@ -103,10 +93,8 @@ internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
         }
     }
 
-    /// <inheritdoc />
     public string PutSnapshotsAside() => _snapshots.Renew();
 
-    /// <inheritdoc />
     public void Dispose()
     {
         _snapshots.Dispose();

@@ -109,7 +109,6 @@ internal sealed class JournalDirectory : IDisposable
         }
     }
 
-    /// <inheritdoc />
     public void Dispose()
     {
         _watch.Stop();

@@ -26,7 +26,6 @@ internal sealed class SqlJournalTable(ExtendedActorSystem system, Func<DbConnect
     // Akka's replay filter uses this id to detect that two processes have written to one journal.
     private readonly string _writer = Guid.NewGuid().ToString("N");
 
-    /// <inheritdoc />
     public StoreThread Thread => _database;
 
     /// <summary>The statement for one row.</summary>
@@ -35,7 +34,6 @@ internal sealed class SqlJournalTable(ExtendedActorSystem system, Func<DbConnect
         {fence.Row("@p0, FALSE, @p1, @p2, @p3, '', @p4, @p5, @p6")}
         """;
 
-    /// <inheritdoc />
     public void Write(IReadOnlyList<IPersistentRepresentation> rows)
     {
         var serializer = (SerializerWithStringManifest)system.Serialization.FindSerializerForType(typeof(StoredRow));
@@ -53,7 +51,6 @@ internal sealed class SqlJournalTable(ExtendedActorSystem system, Func<DbConnect
             _database.Command("COMMIT").ExecuteNonQuery();
     }
 
-    /// <inheritdoc />
     public List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max)
     {
         using var reader = _database.Command(Select, persistenceId, from, to, (long)max).ExecuteReader();
@@ -67,11 +64,9 @@ internal sealed class SqlJournalTable(ExtendedActorSystem system, Func<DbConnect
         return page;
     }
 
-    /// <inheritdoc />
     public long Highest(string persistenceId) =>
         _database.Command("SELECT max(sequence_number) FROM journal WHERE persistence_id = @p0", persistenceId).ExecuteScalar()
             as long? ?? 0;
 
-    /// <inheritdoc />
     public void Delete(string persistenceId, long upTo) => _database.Command(_delete, persistenceId, upTo).ExecuteNonQuery();
 }

@@ -31,7 +31,6 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
 
     private readonly DatabaseThread _database = new(ISnapshotTable.ThreadName, store.OpenSnapshots);
 
-    /// <inheritdoc />
     public StoreThread Thread => _database;
 
     private string Replace => $"""
@@ -41,7 +40,6 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
         SET created = excluded.created, snapshot = excluded.snapshot, manifest = excluded.manifest, serializer_id = excluded.serializer_id
         """;
 
-    /// <inheritdoc />
     public Snapshot? Load(string persistenceId, ILoggingAdapter log)
     {
         try
@@ -68,7 +66,6 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
         }
     }
 
-    /// <inheritdoc />
     public void Save(string persistenceId, object snapshot, ILoggingAdapter log)
     {
         try

@@ -73,7 +73,6 @@ internal sealed class Dialer(TcpSettings settings) : IDisposable
         return winner.Task.Result.Result;
     }
 
-    /// <inheritdoc/>
     public void Dispose() => CloseAll(except: null);
 
     private void Start<T>(IPEndPoint target, Func<Socket, T> handshake, TaskCompletionSource<(Socket, T)> winner)

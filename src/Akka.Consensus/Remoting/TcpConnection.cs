@@ -83,7 +83,6 @@ internal sealed class TcpConnection : AssociationHandle
         }
     }
 
-    /// <inheritdoc/>
     public override bool Write(ByteString payload)
     {
         lock (_gate)
@@ -110,7 +109,6 @@ internal sealed class TcpConnection : AssociationHandle
         }
     }
 
-    /// <inheritdoc/>
     [Obsolete("Akka calls the overload that states a reason, which calls this one.")]
     public override void Disassociate() => Close();
 

@@ -86,13 +86,10 @@ internal sealed class TcpTransport : Transport
     /// <summary>Runs the timeouts of connections.</summary>
     public TimerThread Alarm { get; }
 
-    /// <inheritdoc/>
     public override bool IsResponsibleFor(Address remote) => true;
 
-    /// <inheritdoc/>
     public override Task<bool> ManagementCommand(object message) => Task.FromResult(true);
 
-    /// <inheritdoc/>
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         try
@@ -111,7 +108,6 @@ internal sealed class TcpTransport : Transport
         return Task.FromResult((_local, _listener));
     }
 
-    /// <inheritdoc/>
     public override Task<AssociationHandle> Associate(Address remoteAddress)
     {
         var result = new TaskCompletionSource<AssociationHandle>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -120,7 +116,6 @@ internal sealed class TcpTransport : Transport
         return result.Task;
     }
 
-    /// <inheritdoc/>
     public override async Task<bool> Shutdown()
     {
         List<TcpConnection> connections;

@@ -17,7 +17,6 @@ internal abstract class Applications(params string[] kind) : LockService
     /// <summary>The port of the first member. Those of the other members follow, and then those of the web servers.</summary>
     protected int Port { get; } = FreePorts.Take(2 * Indexes.Length);
 
-    /// <inheritdoc/>
     public override int WarmUp => 2;
 
     /// <summary>

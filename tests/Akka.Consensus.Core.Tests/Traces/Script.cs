@@ -41,7 +41,6 @@ internal sealed class Script(Action<Envelope> send) : Schedule
         }
     }
 
-    /// <inheritdoc/>
     protected override void Add(long time, object what)
     {
         switch (what)

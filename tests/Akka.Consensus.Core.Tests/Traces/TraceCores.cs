@@ -40,10 +40,8 @@ internal sealed class TraceCores : LogCores
         return cluster;
     }
 
-    /// <inheritdoc/>
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
         base.NewAcceptor(self, quorum, settings, ++_lastJournal);
 
-    /// <inheritdoc/>
     public override Backoff NewBackoff(ClientSettings settings, ulong seed) => new(settings, seed: 1);
 }

@@ -13,7 +13,6 @@ internal sealed class TracePrinter(TraceWorld world) : Observer
     /// <summary>The leadership status of a node.</summary>
     public string LeaderStatusOf(RoleHost proposer) => _notes[proposer].LeaderStatus;
 
-    /// <inheritdoc/>
     public override void Received(RoleHost to, RoleAddress from, IMessage message)
     {
         var name = to.Node.Name;
@@ -21,14 +20,11 @@ internal sealed class TracePrinter(TraceWorld world) : Observer
             _report.Detail($"{name}>{name}", text);
     }
 
-    /// <inheritdoc/>
     public override void BecameDurable(RoleHost role, IEvent change) => _report.Detail(role.Node.Name, $"stores {TraceText.Of(change)}");
 
-    /// <inheritdoc/>
     public override void Delivered(RoleHost role, LogIndex index, Command command) =>
         _report.Detail(role.Node.Name, $"applies {index} {TraceText.Of(command)}");
 
-    /// <inheritdoc/>
     public override void Recovered(RoleHost role)
     {
         var isNew = role.Node.Roles.All(r => r.Disk.Durable.Count == 0);
@@ -47,7 +43,6 @@ internal sealed class TracePrinter(TraceWorld world) : Observer
         }
     }
 
-    /// <inheritdoc/>
     public override void Stepped(RoleHost role)
     {
         if (_notes.TryGetValue(role, out var notes))
@@ -63,7 +58,6 @@ internal sealed class TracePrinter(TraceWorld world) : Observer
         }
     }
 
-    /// <inheritdoc/>
     public override void Dying(RoleHost role)
     {
         foreach (var (change, _, _) in role.Disk.Waiting.Where(w => w.Event is not null).Skip(role.Disk.Survivors ?? 0))

@@ -49,7 +49,6 @@ internal sealed class TraceRegisters : Observer
     /// <summary>Each node's state of a register, one row per node.</summary>
     public IEnumerable<string> Rows(string name) => _nodes.Select(n => $"{n.Name,-4}{(n.IsUp ? Row(n, new InstanceId(name)) : "is down")}");
 
-    /// <inheritdoc/>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (to.Role != Role.Client)

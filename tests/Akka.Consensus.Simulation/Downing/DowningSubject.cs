@@ -6,16 +6,12 @@ namespace Akka.Consensus.Simulation.Downing;
 /// <summary>The rule that downs members of an Akka cluster, on the real log.</summary>
 internal sealed class DowningSubject : Subject
 {
-    /// <inheritdoc/>
     public override string Name => "downing";
 
-    /// <inheritdoc/>
     public override string Unit => "members downed";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<DowningProbe>()];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
     [
         DowningChecker.Decided, DowningChecker.Innocent, DowningChecker.Cost, DowningChecker.Quorum,
@@ -23,7 +19,6 @@ internal sealed class DowningSubject : Subject
         Liveness.Rule(DowningRun.Readmitted),
     ];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("stops without a quorum", (self, times) => new StopsWithoutAQuorum(self, times), DowningChecker.Decided),
@@ -46,7 +41,6 @@ internal sealed class DowningSubject : Subject
         new("trusts the report of one end", request => Run(request, TrustsOneEnd.In, isTuned: true), Seeds: 500, DowningChecker.Innocent),
     ];
 
-    /// <inheritdoc/>
     public override RunResult Run(RunRequest request) => Run(request, request.Seed % 2 == 0 ? Evidence.Exit : Evidence.None);
 
     private static Mutant New(string name, Func<ClusterMember, DowningSettings, DowningRule> rule, string oracle) =>

@@ -56,6 +56,5 @@ internal sealed record Mutant(string Name, Func<RunRequest, RunResult> Run, int 
             .FirstOrDefault(r => r.Failure is { } failure && judges.Contains(failure.Id));
     }
 
-    /// <inheritdoc/>
     public override string ToString() => Name;
 }

@@ -80,10 +80,8 @@ internal sealed class ClientProcess : Process, IRecipient
 
     public override bool IsUp => _isUp;
 
-    /// <inheritdoc/>
     public Process Process => Cluster.Client(Id);
 
-    /// <inheritdoc/>
     public int ProcessIncarnation => Incarnation;
 
     /// <summary>The time, by its own clock, at which it considers its locks lost unless it hears from the group.</summary>
@@ -255,7 +253,6 @@ internal sealed class ClientProcess : Process, IRecipient
     /// <summary>Closes another process's session, as a witness does.</summary>
     public void CloseOther(SessionId session, ClientSecret secret) => _core.CloseOther(session, secret);
 
-    /// <inheritdoc/>
     public override int Crash()
     {
         World.Trace.Note(Name, "ends");
@@ -282,7 +279,6 @@ internal sealed class ClientProcess : Process, IRecipient
         Flush();
     }
 
-    /// <inheritdoc/>
     public override void TakeTurn()
     {
         WasPastDeadline = IsPastDeadline;

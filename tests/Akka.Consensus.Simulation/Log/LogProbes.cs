@@ -24,10 +24,8 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
     private readonly HashSet<(NodeId Node, SessionId Session, long Sequence)> _revoked = [];
     private readonly Probes _probes = watch.Cluster.World.Probes;
 
-    /// <inheritdoc/>
     public override string Id => "probes";
 
-    /// <inheritdoc/>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         switch (message)
@@ -58,7 +56,6 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
         }
     }
 
-    /// <inheritdoc/>
     public override void Received(RoleHost to, RoleAddress from, IMessage message)
     {
         switch (message)
@@ -102,7 +99,6 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
         }
     }
 
-    /// <inheritdoc/>
     public override void Received(ClientProcess to, RoleAddress from, IMessage message)
     {
         switch (message)
@@ -119,7 +115,6 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
         }
     }
 
-    /// <inheritdoc/>
     public override void BecameDurable(RoleHost role, IEvent change)
     {
         if (change is Admitted)
@@ -138,14 +133,12 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
             _probes.Hit(LogProbe.StagedInPieces);
     }
 
-    /// <inheritdoc/>
     public override void Recovered(RoleHost role)
     {
         if (role.Snapshots.Durable is { } stored)
             _probes.Hit(stored.IsWhole ? LogProbe.LearnerStartedFromItsSnapshot : LogProbe.FlippedBitInASnapshotWasNoticed);
     }
 
-    /// <inheritdoc/>
     public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         switch (outcome)
@@ -169,7 +162,6 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
         }
     }
 
-    /// <inheritdoc/>
     public override void Chosen(LockStep step)
     {
         if (step.Ended is not null)

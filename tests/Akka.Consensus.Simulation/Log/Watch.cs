@@ -160,7 +160,6 @@ internal sealed class Watch : Observer
             checker.Ticked(client);
     }
 
-    /// <inheritdoc/>
     public override void BecameDurable(RoleHost role, IEvent change)
     {
         var number = role.Node.Number;
@@ -182,7 +181,6 @@ internal sealed class Watch : Observer
             Chosen.Vote(number, trimmed.Accepted, LogIndex.Min(last, durable.Last), durable, BecameChosen);
     }
 
-    /// <inheritdoc/>
     public override void Reverted(RoleHost role)
     {
         var number = role.Node.Number;

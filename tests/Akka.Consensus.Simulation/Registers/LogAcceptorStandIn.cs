@@ -10,23 +10,18 @@ namespace Akka.Consensus.Simulation.Registers;
 /// <param name="mayVote">Whether the node may vote: false if its journals were lost.</param>
 internal sealed class LogAcceptorStandIn(Func<bool> mayVote) : IRole
 {
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => throw new InvariantException("nothing is stored here");
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
     }
 
-    /// <inheritdoc/>
     public Pace Pace => Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is GetVotingStatus)

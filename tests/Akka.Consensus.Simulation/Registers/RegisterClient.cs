@@ -28,18 +28,14 @@ internal sealed class RegisterClient(IReadOnlyList<NodeId> nodes, int first) : I
         Send(request, 0, effects);
     }
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => throw new InvariantException("a client stores nothing");
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
     }
 
-    /// <inheritdoc/>
     public Pace Pace => Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         foreach (var (number, (request, _, times)) in _pending.Where(p => now - p.Value.SentAt >= RetryInterval).ToList())
@@ -49,7 +45,6 @@ internal sealed class RegisterClient(IReadOnlyList<NodeId> nodes, int first) : I
         }
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         var (number, value) = message switch

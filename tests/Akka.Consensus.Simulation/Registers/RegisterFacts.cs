@@ -76,7 +76,6 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
     /// <summary>The highest number of votes for one value in one ballot.</summary>
     public int MostVotes(InstanceId instance) => _mostVotes.GetValueOrDefault(instance);
 
-    /// <inheritdoc/>
     public override void BecameDurable(RoleHost role, IEvent change)
     {
         switch (change)

@@ -44,7 +44,6 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
     private readonly HashSet<(Ballot Ballot, InstanceId Instance, Value Value)> _adoptable = [];
     private readonly HashSet<(string Node, InstanceId Instance, int Incarnation)> _heard = [];
 
-    /// <inheritdoc/>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         var node = from.Address.Name;
@@ -70,7 +69,6 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
         }
     }
 
-    /// <inheritdoc/>
     public override void Received(RoleHost to, RoleAddress from, IMessage message)
     {
         var node = to.Address.Name;
@@ -116,7 +114,6 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
         }
     }
 
-    /// <inheritdoc/>
     public override void Dying(RoleHost role)
     {
         if (role.Core is Proposer proposer && proposer.Attempts.Any(a => a.IsProposing))
@@ -125,7 +122,6 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
             _probes.Hit(RegisterProbe.AcceptorDiedWithUnwrittenEvents);
     }
 
-    /// <inheritdoc/>
     public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is not RegisterAnswer answer)

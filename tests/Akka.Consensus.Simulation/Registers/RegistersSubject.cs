@@ -8,16 +8,12 @@ namespace Akka.Consensus.Simulation.Registers;
 /// <summary>Single-decree Paxos: write-once registers.</summary>
 internal sealed class RegistersSubject : Subject
 {
-    /// <inheritdoc/>
     public override string Name => "registers";
 
-    /// <inheritdoc/>
     public override string Unit => "values chosen";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<RegisterProbe>()];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
     [
         .. RegisterChecker.All(RegisterLimits.Standard,
@@ -26,7 +22,6 @@ internal sealed class RegistersSubject : Subject
         "P5", "journal", "D1", Liveness.Rule(RegisterCluster.AllAnswered), Liveness.Rule(RegisterCluster.ChosenIsRead),
     ];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("promise not persisted", new PromiseNotPersisted(), 10, "P8"),
@@ -62,7 +57,6 @@ internal sealed class RegistersSubject : Subject
         New("a stale promise counted, seen by its harm", new StalePromiseCounted(), 500, "P5"),
     ];
 
-    /// <inheritdoc/>
     public override RunResult Run(RunRequest request) => Run(request, RegisterCores.Correct);
 
     private static Mutant New(string name, RegisterCores cores, int seeds, string oracle) =>

@@ -42,7 +42,6 @@ internal sealed class LockingParticipants : Observer
         _all.Add(participant);
     }
 
-    /// <inheritdoc/>
     public override void Dying(RoleHost role) => _all.Find(p => p.Role == role)?.End();
 
     /// <summary>Requires the participants on healthy nodes to finish their transactions and release their locks.</summary>

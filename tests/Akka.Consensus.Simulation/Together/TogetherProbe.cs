@@ -23,7 +23,6 @@ internal enum TogetherProbe
 /// <summary>Watches the parts of a run for the branches that <see cref="TogetherProbe"/> names.</summary>
 internal sealed class TogetherProbes(World world, LockingParticipants participants) : Observer
 {
-    /// <inheritdoc/>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (message is VotingStatus { IsAdmitted: false } && to.Role != Role.Proposer)
@@ -33,14 +32,12 @@ internal sealed class TogetherProbes(World world, LockingParticipants participan
         }
     }
 
-    /// <inheritdoc/>
     public override void Recovered(RoleHost role)
     {
         if (participants.All.Any(p => p.Role == role) && ((ParticipantRole)role.Core!).Branches.Any(b => b.IsInDoubt))
             world.Probes.Hit(TogetherProbe.RecoveredInDoubtWithoutItsLocks);
     }
 
-    /// <inheritdoc/>
     public override void BecameDurable(RoleHost role, IEvent change)
     {
         if (change is Prepared { Transaction.Id: var id }
@@ -48,7 +45,6 @@ internal sealed class TogetherProbes(World world, LockingParticipants participan
             world.Probes.Hit(TogetherProbe.LocksOfTwoGroupsWereHeld);
     }
 
-    /// <inheritdoc/>
     public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is FinishBranch finish && participants.All.FirstOrDefault(p => p.Role == role)?.Holds(finish.Transaction.Id) == true)

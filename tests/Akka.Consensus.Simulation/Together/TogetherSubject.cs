@@ -5,23 +5,17 @@ namespace Akka.Consensus.Simulation.Together;
 /// <summary>The log, registers and transactions on the same nodes.</summary>
 internal sealed class TogetherSubject : Subject
 {
-    /// <inheritdoc/>
     public override string Name => "together";
 
-    /// <inheritdoc/>
     public override string Unit => "values, commands and transactions";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<TogetherProbe>()];
 
-    /// <inheritdoc/>
     public override bool HasSize => true;
 
-    /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
         ["amnesia", LocksAreHeld.Rule, GroupsKeepApart.Rule, Liveness.Rule(LockingParticipants.Released)];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("others vote on a node whose log may not", new TogetherCores { Log = new OthersVoteAfterAmnesia() }, 200, "amnesia"),
@@ -31,7 +25,6 @@ internal sealed class TogetherSubject : Subject
         New("what is for one group taken by another", new TogetherCores { KeepsGroupsApart = false }, 50, GroupsKeepApart.Rule),
     ];
 
-    /// <inheritdoc/>
     public override RunResult Run(RunRequest request) => Run(request, TogetherCores.Correct);
 
     private static Mutant New(string name, TogetherCores cores, int seeds, string oracle) =>

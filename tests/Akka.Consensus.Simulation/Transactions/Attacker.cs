@@ -22,18 +22,14 @@ internal sealed class Attacker(RoleAddress self, TransactionsPlan plan, Func<boo
     /// <summary>Whether the attacker has forged a transaction.</summary>
     public static bool HasInvented(Transaction transaction) => transaction.Participants is [Name];
 
-    /// <inheritdoc/>
     public Pace Pace => Pace.Busy;
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => throw new InvariantException("an attacker stores nothing");
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
     }
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         if (!isAtIt())
@@ -51,7 +47,6 @@ internal sealed class Attacker(RoleAddress self, TransactionsPlan plan, Func<boo
         }
     }
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is Decide decide && self.Role == Role.Participant)

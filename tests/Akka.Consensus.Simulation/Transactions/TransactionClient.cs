@@ -39,21 +39,16 @@ internal sealed class TransactionClient(RequestClient requests) : IRole
         requests.Ask(now, questions, TimeSpan.MaxValue, effects);
     }
 
-    /// <inheritdoc/>
     public void Recover(IEvent stored) => throw new InvariantException("a client stores nothing");
 
-    /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
     }
 
-    /// <inheritdoc/>
     public Pace Pace => Pace.Busy;
 
-    /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects) => requests.Tick(now, effects);
 
-    /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         requests.Receive(from, message, _answers);

@@ -9,7 +9,6 @@ internal readonly record struct TransactionKey(TransactionId Id, long Nonce)
 {
     public static TransactionKey Of(Transaction transaction) => new(transaction.Id, transaction.Nonce);
 
-    /// <inheritdoc/>
     public override string ToString() => $"{Id}#{Nonce}";
 }
 
@@ -77,14 +76,12 @@ internal sealed class TransactionFacts(World world) : Observer
     /// <summary>What is known of a transaction; null for nothing.</summary>
     public Fact? Find(TransactionId id, long nonce) => _facts.GetValueOrDefault(new TransactionKey(id, nonce));
 
-    /// <inheritdoc/>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (message is TransactionRequest request)
             Of(request.Transaction);
     }
 
-    /// <inheritdoc/>
     public override void BecameDurable(RoleHost role, IEvent change)
     {
         if (role.Address.Role == Role.Participant)
@@ -93,7 +90,6 @@ internal sealed class TransactionFacts(World world) : Observer
             AtCoordinator(role.Address.Name, change);
     }
 
-    /// <inheritdoc/>
     public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is TransactionAnswer { Decision: { } decision, Request: var request })

@@ -85,7 +85,6 @@ internal sealed class TransactionProbes(World world) : Observer
     private readonly HashSet<(string, TransactionId)> _finished = [];
     private readonly Dictionary<(ClientId Client, long Number), NodeId> _runs = [];
 
-    /// <inheritdoc/>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         switch (message)
@@ -146,7 +145,6 @@ internal sealed class TransactionProbes(World world) : Observer
         }
     }
 
-    /// <inheritdoc/>
     public override void BecameDurable(RoleHost role, IEvent change)
     {
         switch (change)
@@ -169,7 +167,6 @@ internal sealed class TransactionProbes(World world) : Observer
         }
     }
 
-    /// <inheritdoc/>
     public override void Recovered(RoleHost role)
     {
         foreach (var branch in (role.Core as ParticipantRole)?.Branches ?? [])
@@ -188,7 +185,6 @@ internal sealed class TransactionProbes(World world) : Observer
             world.Probes.Hit(TransactionProbe.CoordinatorRecoveredUndecided);
     }
 
-    /// <inheritdoc/>
     public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         switch (outcome)

@@ -82,7 +82,6 @@ internal sealed class TransactionsRun
     {
         private bool _isDue;
 
-        /// <inheritdoc/>
         public override void BecameDurable(RoleHost role, IEvent change)
         {
             var world = role.Node.World;

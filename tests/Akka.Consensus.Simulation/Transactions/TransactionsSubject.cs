@@ -7,19 +7,14 @@ namespace Akka.Consensus.Simulation.Transactions;
 /// <param name="protocol">The protocol; null draws one for each seed.</param>
 internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Subject
 {
-    /// <inheritdoc/>
     public override string Name => "transactions";
 
-    /// <inheritdoc/>
     public override string Unit => "transactions decided";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Enum> Probes { get; } = TransactionProbes.Of(protocol);
 
-    /// <inheritdoc/>
     public override string Options => protocol is { } one ? $" --protocol {one}" : "";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
     [
         .. TransactionChecker.All(new Bank(new World(1, FaultPlan.None, new Trace()), TransactionsPlan.None, TransactionCores.Correct))
@@ -28,7 +23,6 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         Liveness.Rule(Bank.Decided), Liveness.Rule(Bank.Answered), Liveness.Rule(Bank.Leftovers),
     ];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("told before logged", CommitProtocol.TwoPhase, new ToldBeforeLogged(), 20, "P8"),
@@ -104,7 +98,6 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
             "AC1", plan => plan is { Nodes: 3, Failures: 1, Timeout.TotalSeconds: < 1 }),
     ];
 
-    /// <inheritdoc/>
     public override RunResult Run(RunRequest request) =>
         new TransactionsRun(request, protocol, TransactionCores.Correct) { HasMoves = request.Seed % 2 == 0 }.Run(request.Seed);
 

@@ -47,7 +47,6 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     /// <summary>The number of transactions whose votes are incomplete and not stored yet.</summary>
     public int PendingBundles => _bundles.Count;
 
-    /// <inheritdoc/>
     public override void Start(TimeSpan now, Effects effects)
     {
         foreach (var transaction in _votes.Open)
@@ -55,10 +54,8 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         base.Start(now, effects);
     }
 
-    /// <inheritdoc/>
     public override Pace Pace => _leftovers.IsEmpty && _votes.ToDrop.Count == 0 ? base.Pace : Pace.Busy;
 
-    /// <inheritdoc/>
     public override void Tick(TimeSpan now, Effects effects)
     {
         base.Tick(now, effects);
@@ -71,7 +68,6 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             FinishLeftovers(now, effects);
     }
 
-    /// <inheritdoc/>
     public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is ITransactionMessage { Transaction: var named } && _votes.Find(VoteValue.NameOf(named)) is { } open
@@ -116,7 +112,6 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         }
     }
 
-    /// <inheritdoc/>
     public bool TryLeave(TimeSpan now)
     {
         if (!IsAdmitted)

@@ -11,17 +11,13 @@ internal class Branch(string name, Transaction transaction, Operation operation,
     private readonly HashSet<NodeId> _acceptorsThatForgot = [];
     private int _asked;
 
-    /// <inheritdoc/>
     public override bool MayVoteReadOnly => false;
 
     // A vote is proposed at ballot 0, which allows only one value.
-    /// <inheritdoc/>
     public override bool MayVoteAgain => false;
 
-    /// <inheritdoc/>
     public override string Awaited => $"a majority of {string.Join(", ", Transaction.Acceptors)}";
 
-    /// <inheritdoc/>
     public override void SendVote(Vote vote, string? reason, Effects effects)
     {
         var proposal = new ProposeVote(Transaction, vote, reason, Detail);
@@ -49,10 +45,8 @@ internal class Branch(string name, Transaction transaction, Operation operation,
     /// <summary>Whether no value can be chosen without one of these acceptors.</summary>
     protected virtual bool CannotBeChosen(IReadOnlySet<NodeId> unknowing) => unknowing.Count > Transaction.Acceptors.Length / 2;
 
-    /// <inheritdoc/>
     protected override RoleAddress AcknowledgementTarget() => Next();
 
-    /// <inheritdoc/>
     protected override void InquireDecision(TimeSpan now, Effects effects)
     {
         SendVote(Vote.Yes, reason: null, effects);

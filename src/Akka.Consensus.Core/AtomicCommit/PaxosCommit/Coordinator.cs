@@ -48,7 +48,6 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// <summary>Whether the node that began the transaction was removed, so that it begins no further ones.</summary>
     public bool IsCoordinatorRemoved { private get; init; }
 
-    /// <inheritdoc/>
     protected override IReadOnlyCollection<string> Missing => _attempt is null && IsRegistered
         ? [.. Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p)))]
         : [.. Transaction.Acceptors.Select(a => $"acceptor {a}")];
@@ -75,7 +74,6 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         SendNow(now, effects);
     }
 
-    /// <inheritdoc/>
     public override void Tick(TimeSpan now, Effects effects)
     {
         if (Decision is null && _searchingSince is { } since && now - since >= _longestSearch)
@@ -86,7 +84,6 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             base.Tick(now, effects);
     }
 
-    /// <inheritdoc/>
     protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)
@@ -150,7 +147,6 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         }
     }
 
-    /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects)
     {
         if (_attempt is not null || now - BegunAt >= _retryInterval)
@@ -196,7 +192,6 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     protected virtual Value ValueWithoutVote(string participant) => VoteValue.ToAbort(
         _participantsThatForgot.Min is { } forgetful ? Abort.TooOldFor(forgetful, Transaction) : NoVoteFrom([participant]));
 
-    /// <inheritdoc/>
     protected override bool HasVoted(string participant) =>
         _chosen.TryGetValue(InstanceOf(participant), out var vote) && VoteValue.IsPrepared(vote);
 
@@ -291,7 +286,6 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             effects.Send(asker, new Unknown(Transaction));
     }
 
-    /// <inheritdoc/>
     protected override void End(Effects effects)
     {
         Clear(Decision, effects);

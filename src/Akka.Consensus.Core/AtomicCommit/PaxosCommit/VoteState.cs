@@ -30,7 +30,6 @@ internal class VoteState : AcceptorState
     /// <summary>The number of remembered outcomes.</summary>
     public int EndedCount => _ended.Count;
 
-    /// <inheritdoc/>
     protected override int CheckpointSize => base.CheckpointSize + _ended.Count;
 
     /// <summary>The transaction with this instance name, if promises or votes of it are stored; otherwise null.</summary>
@@ -57,7 +56,6 @@ internal class VoteState : AcceptorState
         _hasWritten = true;
     }
 
-    /// <inheritdoc/>
     public override void Recover(IEvent stored)
     {
         switch (stored)
@@ -135,15 +133,12 @@ internal class VoteState : AcceptorState
         Forget(instances, effects);
     }
 
-    /// <inheritdoc/>
     protected override Promised NewPromised(Ballot ballot, IReadOnlyList<InstanceId> instances) =>
         new VotesPromised(_open[instances[0].Name], ballot, instances);
 
-    /// <inheritdoc/>
     protected override SinglePaxos.Voted NewVoted(Ballot ballot, IReadOnlyList<Proposal> proposals) =>
         new VotesAccepted(_open[proposals[0].Instance.Name], ballot, proposals);
 
-    /// <inheritdoc/>
     protected override ICheckpoint NewCheckpoint(IReadOnlyList<InstanceState> instances) =>
         new VotesCheckpoint(instances, [.. _open.Values], [.. _ended.Items], _forgotten.Items);
 

@@ -40,7 +40,6 @@ internal sealed record Wound(Transaction Transaction) : ITransactionMessage;
 internal sealed record GetReceipt(ClientId Client, long Number, string Participant, UInt128 Key, bool IsFenced, long? BarrierSeed = null)
     : CoordinatorRequest(Client, Number)
 {
-    /// <inheritdoc/>
     public override bool IsSound =>
         base.IsSound && Support.PlainText.IsValid(Participant, Transaction.MaxNameLength) && Command.IsInRange(BarrierSeed ?? 0);
 

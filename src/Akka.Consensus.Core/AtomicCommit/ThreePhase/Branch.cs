@@ -22,18 +22,14 @@ internal class Branch(string name, Transaction transaction, Operation operation,
     private bool _coordinatorHasNoDecision;
     private bool _hasDecided;
 
-    /// <inheritdoc/>
     public override bool MayVoteReadOnly => false;
 
-    /// <inheritdoc/>
     public override string Awaited => _askingSince is null ? base.Awaited : string.Join(", ", OtherParticipants);
 
-    /// <inheritdoc/>
     protected override bool SuspectsBySilence => true;
 
     private IEnumerable<string> OtherParticipants => Transaction.Participants.Where(p => p != Name);
 
-    /// <inheritdoc/>
     public override void Answer(RoleAddress peer, Effects effects) =>
         effects.SendWhenDurable(peer, new StateReport(Transaction, State == BranchState.PreCommitted, HasRecovered));
 
@@ -47,7 +43,6 @@ internal class Branch(string name, Transaction transaction, Operation operation,
             base.Learn(decision);
     }
 
-    /// <inheritdoc/>
     public override void Announce(Effects effects)
     {
         if (!_hasDecided)
@@ -56,7 +51,6 @@ internal class Branch(string name, Transaction transaction, Operation operation,
             effects.SendWhenDurable(At(peer), new Decide(Transaction, Decision!.Value));
     }
 
-    /// <inheritdoc/>
     public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is not ITransactionMessage about || !about.Transaction.Equals(Transaction))
@@ -78,7 +72,6 @@ internal class Branch(string name, Transaction transaction, Operation operation,
         }
     }
 
-    /// <inheritdoc/>
     protected override void InquireDecision(TimeSpan now, Effects effects)
     {
         base.InquireDecision(now, effects);

@@ -20,24 +20,20 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     private TimeSpan? _preCommittingSince;
     private bool _hasRecovered;
 
-    /// <inheritdoc/>
     protected override IReadOnlyCollection<string> Missing => _preCommittingSince is null ? _unvoted : _uncertain;
 
-    /// <inheritdoc/>
     public override void Begin(TimeSpan now, IReadOnlyList<Operation> operations, TimeSpan timeout, Effects effects)
     {
         state.Begin(Transaction, effects);
         base.Begin(now, operations, timeout, effects);
     }
 
-    /// <inheritdoc/>
     public override void RecoverUndecided(TimeSpan now)
     {
         base.RecoverUndecided(now);
         _hasRecovered = true;
     }
 
-    /// <inheritdoc/>
     public override void Tick(TimeSpan now, Effects effects)
     {
         if (Decision is not null || _hasRecovered)
@@ -50,7 +46,6 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
             base.Tick(now, effects);
     }
 
-    /// <inheritdoc/>
     protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)
@@ -83,7 +78,6 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
         }
     }
 
-    /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects)
     {
         if (_hasRecovered)

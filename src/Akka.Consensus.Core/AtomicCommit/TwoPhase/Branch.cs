@@ -11,7 +11,6 @@ namespace Akka.Consensus.Core.AtomicCommit.TwoPhase;
 internal sealed class Branch(string name, Transaction transaction, Operation operation, CommitSettings settings)
     : AtomicCommit.Branch(name, transaction, operation, settings)
 {
-    /// <inheritdoc/>
     protected override void InquireDecision(TimeSpan now, Effects effects)
     {
         var asksOthers = IsCoordinatorSilent;

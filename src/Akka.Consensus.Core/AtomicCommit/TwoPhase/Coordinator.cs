@@ -21,20 +21,16 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     // All but those that have voted no or read-only.
     private readonly SortedSet<string> _remaining = new(transaction.Participants, StringComparer.Ordinal);
 
-    /// <inheritdoc/>
     protected override IReadOnlyCollection<string> Missing => _unvoted;
 
-    /// <inheritdoc/>
     protected override IEnumerable<string> Committers => _remaining;
 
-    /// <inheritdoc/>
     public override void Begin(TimeSpan now, IReadOnlyList<Operation> operations, TimeSpan timeout, Effects effects)
     {
         state.Begin(Transaction, effects);
         base.Begin(now, operations, timeout, effects);
     }
 
-    /// <inheritdoc/>
     public override void Tick(TimeSpan now, Effects effects)
     {
         if (Decision is null && now >= Deadline)
@@ -43,7 +39,6 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
             base.Tick(now, effects);
     }
 
-    /// <inheritdoc/>
     protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)
@@ -60,7 +55,6 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
         }
     }
 
-    /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects) => SendPrepare(now, _unvoted, effects);
 
     /// <summary>Whether the transaction can commit, given the participants that have not voted.</summary>

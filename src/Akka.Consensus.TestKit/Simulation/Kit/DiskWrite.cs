@@ -5,6 +5,5 @@ internal sealed class DiskWrite(Node node, Action done) : ScheduledEvent
 {
     public Node Node => node;
 
-    /// <inheritdoc/>
     public override void Happen() => node.Run(done);
 }

@@ -88,14 +88,12 @@ internal sealed class Node : Process
         World.Schedule.After(World.Random.Between(0, TickInterval), () => Tick(incarnation));
     }
 
-    /// <inheritdoc/>
     public override void TakeTurn()
     {
         foreach (var role in _roles)
             role.Tick();
     }
 
-    /// <inheritdoc/>
     public override int Crash()
     {
         _isUp = false;

@@ -69,10 +69,8 @@ internal sealed class RoleHost : IRecipient
     /// </summary>
     public int Hops { get; private set; }
 
-    /// <inheritdoc/>
     public Process Process => Node;
 
-    /// <inheritdoc/>
     public int ProcessIncarnation => Node.Incarnation;
 
     public void Start()
@@ -108,7 +106,6 @@ internal sealed class RoleHost : IRecipient
         Snapshots.Wipe();
     }
 
-    /// <inheritdoc/>
     public void Take(Envelope envelope)
     {
         if (Core is null)

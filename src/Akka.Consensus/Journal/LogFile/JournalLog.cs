@@ -16,19 +16,15 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
     private JournalLog(JournalDirectory directory, string path, HighWaterMark mark, RowFile file) =>
         (_directory, Name, Mark, Rows) = (directory, path, mark, file);
 
-    /// <inheritdoc />
     public string Name { get; }
 
-    /// <inheritdoc />
     public HighWaterMark Mark { get; }
 
-    /// <inheritdoc />
     public JournalHold Hold => _directory.Hold;
 
     /// <summary>The file. Not thread-safe.</summary>
     public RowFile Rows { get; }
 
-    /// <inheritdoc />
     public StoreThread Thread { get; } = new(IJournalTable.ThreadName);
 
     /// <summary>
@@ -64,24 +60,19 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
         }
     }
 
-    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => this;
 
-    /// <inheritdoc />
     public void Write(IReadOnlyList<IPersistentRepresentation> rows) =>
         Rows.Append([.. rows.Select(r => new LogRecord(r.PersistenceId, r.SequenceNr, ((StoredRow)r.Payload).Bytes))]);
 
-    /// <inheritdoc />
     public List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max) =>
     [
         .. Rows.Read(persistenceId, from).Take(max).TakeWhile(r => r.Number <= to)
             .Select(r => new Persistent(new StoredRow(r.Row!), r.Number, persistenceId, writerGuid: "")),
     ];
 
-    /// <inheritdoc />
     public long Highest(string persistenceId) => Rows.Highest(persistenceId);
 
-    /// <inheritdoc />
     public void Delete(string persistenceId, long upTo) => Rows.Delete(persistenceId, upTo);
 
     /// <summary>Closes the file, and unlocks the directory.</summary>

@@ -14,10 +14,8 @@ internal sealed class PluginJournalTable(PluginRows events, PluginFormat format)
     // The pieces of row N have numbers from N times this, or higher ones after a failed write. So those below are of earlier rows.
     private const long PiecesPerRow = 1024;
 
-    /// <inheritdoc />
     public StoreThread Thread => events.Thread;
 
-    /// <inheritdoc />
     public void Write(IReadOnlyList<IPersistentRepresentation> rows)
     {
         // Akka's writes are atomic only for one persistence id. After a failure all roles of the batch restart and read what is there.
@@ -25,14 +23,11 @@ internal sealed class PluginJournalTable(PluginRows events, PluginFormat format)
             .Select(role => new RowBatch(role.Key, role.First().SequenceNr, [.. role.Select(Pack)]))]);
     }
 
-    /// <inheritdoc />
     public List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max) =>
         events.Read(persistenceId, from, to, max).ConvertAll(row => row.WithPayload(new StoredRow(Unpack(row))));
 
-    /// <inheritdoc />
     public long Highest(string persistenceId) => events.Highest(persistenceId);
 
-    /// <inheritdoc />
     public void Delete(string persistenceId, long upTo)
     {
         // The rows go first, so that a crash leaves none without its pieces.

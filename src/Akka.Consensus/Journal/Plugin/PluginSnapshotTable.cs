@@ -23,7 +23,6 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
     // The highest sequence number that this process has seen or used.
     private long _number;
 
-    /// <inheritdoc />
     public StoreThread Thread => snapshots.Thread;
 
     /// <summary>Precedes each persistence id.</summary>
@@ -35,7 +34,6 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
     private SerializerWithStringManifest Serializer =>
         (SerializerWithStringManifest)system.Serialization.FindSerializerForType(typeof(Snapshot));
 
-    /// <inheritdoc />
     public Snapshot? Load(string persistenceId, ILoggingAdapter log)
     {
         var stream = Prefix + persistenceId;
@@ -60,7 +58,6 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
         return snapshot;
     }
 
-    /// <inheritdoc />
     public void Save(string persistenceId, object snapshot, ILoggingAdapter log)
     {
         // A group's format is never lowered, and release 0.3 does not start in a group of the fourth.

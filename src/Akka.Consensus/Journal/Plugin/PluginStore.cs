@@ -54,25 +54,18 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         }
     }
 
-    /// <inheritdoc />
     public string Name { get; }
 
-    /// <inheritdoc />
     public HighWaterMark Mark { get; }
 
-    /// <inheritdoc />
     public IJournalRows Rows => this;
 
-    /// <inheritdoc />
     public string? Notice => _group?.Notice;
 
-    /// <inheritdoc />
     public bool HasFormerJournal => _group is { HasExisted: true };
 
-    /// <inheritdoc />
     public string? Problem => _rows.Problem;
 
-    /// <inheritdoc />
     public JournalHold Hold => _directory.Hold;
 
     /// <summary>Checks the plugins, locks the data directory, and checks that the voter's rows belong to it.</summary>
@@ -109,7 +102,6 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         }
     }
 
-    /// <inheritdoc />
     public void RequireRows(IEnumerable<string> persistenceIds)
     {
         try
@@ -123,19 +115,14 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         }
     }
 
-    /// <inheritdoc />
     public void ReportRetries(Action<string> report) => _rows.Retrying = report;
 
-    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => _journal;
 
-    /// <inheritdoc />
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => _snapshots;
 
-    /// <inheritdoc />
     public bool IsDamage(Exception failure) => PluginChecks.IsDamage(failure);
 
-    /// <inheritdoc />
     public void Dispose()
     {
         Mark.Dispose();

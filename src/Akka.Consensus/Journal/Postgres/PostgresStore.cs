@@ -26,34 +26,24 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
         Notice = notice;
     }
 
-    /// <inheritdoc />
     public string Name { get; }
 
-    /// <inheritdoc />
     public HighWaterMark Mark { get; }
 
-    /// <inheritdoc />
     public IJournalRows Rows => this;
 
-    /// <inheritdoc />
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SqlSnapshotTable(system, this);
 
-    /// <inheritdoc />
     public DbConnection OpenSnapshots() => _database.OpenJournal();
 
-    /// <inheritdoc />
     public string? Notice { get; }
 
-    /// <inheritdoc />
     public bool HasFormerJournal { get; private init; }
 
-    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => new SqlJournalTable(system, _database.OpenJournal, Fence);
 
-    /// <inheritdoc />
     public JournalHold Hold => _hold.State;
 
-    /// <inheritdoc />
     public WriteFence Fence => _hold.Fence;
 
     /// <summary>Locks the data directory and the database, and checks the database. An empty one becomes this voter's.</summary>
@@ -89,13 +79,10 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
         }
     }
 
-    /// <inheritdoc />
     public string? PutSnapshotsAside() => null;
 
-    /// <inheritdoc />
     public bool IsDamage(Exception failure) => PostgresFailures.IsDamage(failure);
 
-    /// <inheritdoc />
     public void Dispose()
     {
         _hold.Dispose();

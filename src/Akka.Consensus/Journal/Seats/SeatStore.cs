@@ -22,22 +22,17 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
 
     public SeatKeeper Keeper { get; }
 
-    /// <inheritdoc />
     public string Name => $"{_seat.Name} in {Keeper.Plugins.Name}";
 
     /// <summary>Only in memory. A file would refuse a restored database, and would miss what other hosts have written.</summary>
     public HighWaterMark Mark { get; } = HighWaterMark.InMemory();
 
-    /// <inheritdoc />
     public IJournalRows Rows => this;
 
-    /// <inheritdoc />
     public string? Notice => null;
 
-    /// <inheritdoc />
     public string? Problem => _rows.Problem ?? Keeper.Problem;
 
-    /// <inheritdoc />
     public JournalHold Hold => Keeper.Hold;
 
     /// <summary>Deletes what the seat's former id has left. A failure is harmless: the roles' own deletions cover it.</summary>
@@ -59,7 +54,6 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
         }
     }
 
-    /// <inheritdoc />
     public void ReportRetries(Action<string> report) => _rows.Retrying = problem =>
     {
         // After the loss of the seat, no attempt can succeed, and that loss has its own message.
@@ -67,16 +61,12 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
             report(problem);
     };
 
-    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => new PluginJournalTable(_rows, new PluginFormat { IsPlain = true });
 
-    /// <inheritdoc />
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SeatSnapshotTable(Keeper, _seat, _runner, system);
 
-    /// <inheritdoc />
     public bool IsDamage(Exception failure) => PluginChecks.IsDamage(failure);
 
-    /// <inheritdoc />
     public void Dispose()
     {
         Keeper.Release();

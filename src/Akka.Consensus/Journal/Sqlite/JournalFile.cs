@@ -25,13 +25,11 @@ internal sealed class JournalFile : IEmbeddedJournal
         Mark = mark;
     }
 
-    /// <inheritdoc />
     public string Name => Path;
 
     /// <summary>The file's absolute path.</summary>
     public string Path => _keeper.DataSource;
 
-    /// <inheritdoc />
     public HighWaterMark Mark { get; }
 
     /// <summary>Confirms that no other process uses the directory.</summary>
@@ -78,7 +76,6 @@ internal sealed class JournalFile : IEmbeddedJournal
     /// <exception cref="SqliteException">The connection cannot be opened.</exception>
     public SqliteConnection Connect() => JournalPragmas.Open(Path);
 
-    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => new SqlJournalTable(system, Connect, WriteFence.None);
 
     /// <summary>Closes the file, and unlocks the directory.</summary>

@@ -46,10 +46,8 @@ internal sealed class LockClientShell : IClientShell
         (Address, _batching) = (RoleAddress.Client(id), new CommandBatching(settings.Runtime));
     }
 
-    /// <inheritdoc/>
     public RoleAddress Address { get; }
 
-    /// <inheritdoc/>
     public bool IsIdle => _core.IsIdle;
 
     /// <inheritdoc cref="LockClient.QuietFor"/>

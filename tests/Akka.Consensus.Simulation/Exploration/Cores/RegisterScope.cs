@@ -20,12 +20,10 @@ internal sealed class RegisterScope(PaxosSpec spec) : CoreScope(spec)
     /// <summary>Proposers do not back off, because the model has no time.</summary>
     public RegisterLimits Limits { get; } = RegisterLimits.Standard with { MinBackoff = TimeSpan.Zero, MaxBackoff = TimeSpan.Zero };
 
-    /// <inheritdoc/>
     public override RoleAddress AddressOf(int role) => role < Members.Count
         ? new RoleAddress(Role.RegisterAcceptor, Members[role].Value)
         : new RoleAddress(Role.RegisterProposer, Members[role - Members.Count].Value);
 
-    /// <inheritdoc/>
     public override RoleStates StatesOf(int role, Packets packets) =>
         role < Members.Count ? new RegisterAcceptorStates(role, this, packets) : new RegisterProposerStates(role, this, packets);
 

@@ -11,22 +11,16 @@ namespace Akka.Consensus.Simulation.Log.Hostile;
 /// </summary>
 internal sealed class HostileSubject : Subject
 {
-    /// <inheritdoc/>
     public override string Name => "hostile";
 
-    /// <inheritdoc/>
     public override string Unit => "commands chosen";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<HostileProbe>()];
 
-    /// <inheritdoc/>
     public override bool HasSize => true;
 
-    /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } = ["P7", "L12", "L13", MemoryCheck.Id, "exception"];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         new("the sender of a message believed", request =>
@@ -37,7 +31,6 @@ internal sealed class HostileSubject : Subject
         New("what anybody asks in the name of a session done", new SessionOfAnybody(), 20, "L12"),
     ];
 
-    /// <inheritdoc/>
     public override RunResult Run(RunRequest request) => Run(request, LogCores.Correct);
 
     private static Mutant New(string name, LogCores cores, int seeds, string oracle) =>

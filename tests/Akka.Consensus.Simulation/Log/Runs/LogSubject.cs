@@ -8,17 +8,13 @@ namespace Akka.Consensus.Simulation.Log.Runs;
 /// <summary>The replicated log with its locks, sessions and clients.</summary>
 internal sealed class LogSubject : Subject
 {
-    /// <inheritdoc/>
     public override string Name => "";
 
-    /// <inheritdoc/>
     public override string Unit => "commands chosen";
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Enum> Probes { get; } =
         [.. Kit.Probes.Of<Probe>(), .. Kit.Probes.Of<LogProbe>(), .. Kit.Probes.Of<MachineProbe>()];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
     [
         // P5 and M1 are checked where votes are counted. Each liveness rule is checked by the class that requires it.
@@ -32,12 +28,9 @@ internal sealed class LogSubject : Subject
         }.Select(Liveness.Rule),
     ];
 
-    /// <inheritdoc/>
     public override IReadOnlyList<Mutant> Mutants => LogMutants.All;
 
-    /// <inheritdoc/>
     public override bool HasSize => true;
 
-    /// <inheritdoc/>
     public override RunResult Run(RunRequest request) => LogRun.Of(request, LogCores.Correct);
 }

@@ -27,15 +27,12 @@ internal sealed class BankActor(string node, int number) : TransactionalActor<Bo
 
     private const int PostingsPerPage = 500;
 
-    /// <inheritdoc/>
     public override string PersistenceId => $"bank-{node}-{number}";
 
-    /// <inheritdoc/>
     protected override bool MayChangeStateInPlace => false;
 
     protected override IEnumerable<string> KeysOf(object operation) => [((Posting)operation).Account];
 
-    /// <inheritdoc/>
     protected override Vote Check(Books state, object operation, out string? reason)
     {
         var posting = (Posting)operation;
@@ -44,7 +41,6 @@ internal sealed class BankActor(string node, int number) : TransactionalActor<Bo
         return reason is null ? Vote.Yes : Vote.No;
     }
 
-    /// <inheritdoc/>
     protected override Books Apply(Books state, object operation)
     {
         var posting = (Posting)operation;
@@ -52,7 +48,6 @@ internal sealed class BankActor(string node, int number) : TransactionalActor<Bo
             state.Postings.Add(posting));
     }
 
-    /// <inheritdoc/>
     protected override void OnMessage(object message)
     {
         if (message is not StatementRequest request)
