@@ -4,7 +4,7 @@ using Akka.Consensus.Cli.Lab.Demo;
 
 namespace Akka.Consensus.Cli.Lab;
 
-/// <summary><c>compare</c>: measures strategies of replication, and prints a table beside that of a well-known slide.</summary>
+/// <summary><c>compare</c>: measures strategies of replication, and prints the results beside Barrett's table.</summary>
 internal static class CompareCommand
 {
     public static Command Create()
@@ -31,7 +31,7 @@ internal static class CompareCommand
         command.SetAction(parsed =>
         {
             var time = TimeSpan.FromSeconds(parsed.GetValue(seconds));
-            var chosen = parsed.GetValue(strategies) ?? Strategy.OfSlide;
+            var chosen = parsed.GetValue(strategies) ?? Strategy.InBarrettsTable;
             var plan = new ComparePlan(chosen, parsed.GetValue(copies), time, parsed.GetValue(losesDisk));
             return RunAsync(plan with { Delay = parsed.GetValue(delay).Length }, parsed.GetValue(report), parsed.GetValue(json));
         });

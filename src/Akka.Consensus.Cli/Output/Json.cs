@@ -167,7 +167,7 @@ internal sealed record FigureJson(string Name, double Value, string Expected, bo
 
 internal sealed record DemoJson(bool Right, double Seconds, IReadOnlyList<FigureJson> Figures, string? Files);
 
-/// <summary>A cell of the table. Measured is null if there was no measurement, Slide if the slide says nothing.</summary>
+/// <summary>A cell of the table. Measured is null if there was no measurement, Slide if Barrett's table says nothing.</summary>
 internal sealed record CellJson(
     string Property, string Strategy, string? Measured, string Figures, string? Slide, bool? Agrees, string? Reason);
 

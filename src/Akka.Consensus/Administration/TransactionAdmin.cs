@@ -43,7 +43,7 @@ internal sealed class TransactionAdmin(ActorSystem system, TimeSpan timeout)
         {
             throw new OperationRefusedException(replies.OfType<RequestRefused>().FirstOrDefault()?.Reason
                 ?? $"No member knows a transaction '{id}'. See the ids in `akka-consensus transactions`. The members and its participants "
-                + "need version 0.6.");
+                + "need version 0.6 or later.");
         }
 
         // A caller may have used the id again, with another outcome. A member of 0.6 reports no serial number with an ended transaction.

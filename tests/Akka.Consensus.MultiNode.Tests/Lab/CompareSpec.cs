@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.Lab;
 
-/// <summary><c>akka-consensus compare</c>, with all strategies of the reference slide, for a few seconds each.</summary>
+/// <summary><c>akka-consensus compare</c>, with all strategies of Barrett's table, for a few seconds each.</summary>
 [Collection(Alone.Name)]
 [Trait("Tier", "long")]
 public sealed class CompareSpec

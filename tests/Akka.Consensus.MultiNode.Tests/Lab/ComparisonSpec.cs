@@ -112,7 +112,7 @@ public sealed class ComparisonSpec
     public void A_delay_should_be_named()
     {
         Measurement[] all = [Speed(Backups, 1.0, 10_000), Speed(Paxos, 62, 700)];
-        var plan = new ComparePlan(Strategy.OfSlide, Copies, Observed, false) { Delay = TimeSpan.FromMilliseconds(30) };
+        var plan = new ComparePlan(Strategy.InBarrettsTable, Copies, Observed, false) { Delay = TimeSpan.FromMilliseconds(30) };
 
         var cells = CellVerdicts.Of(all, Copies, isDelayed: true);
 
@@ -139,7 +139,7 @@ public sealed class ComparisonSpec
         Assert.Equal((0, 1), (loss.Gone, loss.Blocked));
     }
 
-    [Fact(DisplayName = "An unmeasured cell should neither agree with the slide nor contradict it")]
+    [Fact(DisplayName = "An unmeasured cell should neither agree with Barrett's table nor contradict it")]
     public void What_was_not_measured_should_not_be_judged() =>
         Assert.All(CellVerdicts.Of([new Measurement(Paxos)], Copies), c =>
             Assert.Equal((null, null, null), (c.Measured, c.Agrees, c.Reason)));
@@ -155,7 +155,7 @@ public sealed class ComparisonSpec
 
         var cells = CellVerdicts.Of(all, Copies).Select(c => c with { Figures = "<script>" }).ToList();
 
-        var page = ComparisonPage.Of(all, cells, Bands.Of(all, Copies), new(Strategy.OfSlide, Copies, Observed, false));
+        var page = ComparisonPage.Of(all, cells, Bands.Of(all, Copies), new(Strategy.InBarrettsTable, Copies, Observed, false));
 
         Assert.Equal(3, page.Split("<svg").Length - 1);
         Assert.DoesNotContain("<script", page, StringComparison.OrdinalIgnoreCase);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Akka.Consensus.Cli.Lab.Compare;
 
 /// <summary>
-/// The limits of "low", "medium" and "high". They are relative to the best strategy of the run, because the slide compares strategies, not
-/// machines.
+/// The limits of "low", "medium" and "high". They are relative to the best strategy of the run, because Barrett's table compares
+/// strategies, not machines.
 /// </summary>
 /// <param name="LowestMs">The lowest median latency of a write.</param>
 /// <param name="HighestPerSecond">The highest number of writes per second.</param>

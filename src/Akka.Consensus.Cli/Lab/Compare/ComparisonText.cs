@@ -20,10 +20,10 @@ internal static class ComparisonText
             output.Line();
             TextTable.Write(output,
             [
-                [NameOf(row.Key).ToUpperInvariant(), "MEASURED", "SLIDE", "FIGURES"],
+                [NameOf(row.Key).ToUpperInvariant(), "MEASURED", "BARRETT", "FIGURES"],
                 .. row.Select(c => new[] { c.Strategy.Title, c.Measured ?? Words.None, c.Slide ?? Words.None, c.Figures }),
             ]);
-            output.Lines(row.Where(c => c.Reason is not null).Select(c => $"{c.Strategy.Title}: not {c.Slide}, for {c.Reason}"));
+            output.Lines(row.Where(c => c.Reason is not null).Select(c => $"{c.Strategy.Title}: not {c.Slide}, because {c.Reason}"));
         }
     }
 

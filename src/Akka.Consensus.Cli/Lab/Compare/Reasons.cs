@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Cli.Lab.Compare;
 
-/// <summary>Why a measurement contradicts the slide, in one sentence.</summary>
+/// <summary>Why a measurement contradicts Barrett's table, in one sentence.</summary>
 internal static class Reasons
 {
     public static string For(Strategy strategy, Property property, string measured, bool isDelayed) =>
@@ -17,8 +17,8 @@ internal static class Reasons
     private static string For(Strategy strategy, Property property, string measured) => (strategy.Word, property, measured) switch
     {
         ("backups", Property.Consistency, _) =>
-            "one node answers all, so it is consistent until it is lost, and the last copy was young.",
-        ("backups", Property.Transactions, _) => "one node serves alone, and can change several keys at once.",
+            "one node serves all requests, so it is consistent until it is lost, and the last backup was recent.",
+        ("backups", Property.Transactions, _) => "one node serves alone, and can change several keys atomically.",
         ("master-slave", Property.Consistency, Verdicts.Strong) => "no slave was behind when it was read.",
         ("multi-master", Property.Transactions, Verdicts.None) =>
             "each key is merged by itself, so nothing ties two of them together, not even on one node.",

@@ -15,12 +15,12 @@ internal enum Property
 /// <param name="Word">Its name on the command line, and in <c>akka.consensus.maps.NAME.strategy</c>.</param>
 /// <param name="Title">Its name in the table.</param>
 /// <param name="Slide">
-/// What Ryan Barrett, "Transactions Across Datacenters" (2009), says of each <see cref="Property"/>, in their order; null if the slide does
+/// What Ryan Barrett, "Transactions Across Datacenters" (2009), says of each <see cref="Property"/>, in their order; null if his table does
 /// not have the strategy.
 /// </param>
 internal sealed record Strategy(string Word, string Title, IReadOnlyList<string>? Slide)
 {
-    /// <summary>All strategies; those of the slide first, in its order.</summary>
+    /// <summary>All strategies; those of Barrett's table first, in its order.</summary>
     public static IReadOnlyList<Strategy> All { get; } =
     [
         new("backups", "backups", [Verdicts.Weak, Verdicts.None, Verdicts.Low, Verdicts.High, Verdicts.Lots, Verdicts.Down]),
@@ -34,14 +34,14 @@ internal sealed record Strategy(string Word, string Title, IReadOnlyList<string>
         new("paxos-commit", "Paxos Commit", Slide: null),
     ];
 
-    /// <summary>The strategies that the slide compares.</summary>
-    public static IReadOnlyList<Strategy> OfSlide { get; } = [.. All.Where(s => s.Slide is not null)];
+    /// <summary>The strategies that Barrett's table compares.</summary>
+    public static IReadOnlyList<Strategy> InBarrettsTable { get; } = [.. All.Where(s => s.Slide is not null)];
 
-    /// <summary>What the slide says; null if it says nothing.</summary>
-    public string? SlideSays(Property property) => Slide?[(int)property];
+    /// <summary>What Barrett's table says; null if it says nothing.</summary>
+    public string? BarrettSays(Property property) => Slide?[(int)property];
 }
 
-/// <summary>The words of the slide, with which <c>compare</c> answers too.</summary>
+/// <summary>The words of Barrett's table, with which <c>compare</c> answers too.</summary>
 internal static class Verdicts
 {
     public const string None = "none";
@@ -59,6 +59,6 @@ internal static class Verdicts
     public const string ReadOnly = "read only";
     public const string ReadWrite = "read/write";
 
-    /// <summary>Not of the slide: for what is relative, with nothing that it could be relative to.</summary>
+    /// <summary>Not in Barrett's table: for what is relative, with nothing that it could be relative to.</summary>
     public const string Alone = "alone";
 }
