@@ -124,7 +124,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     protected virtual Resolver NewResolver(Transaction transaction) => new(self, transaction, settings);
 
     /// <summary>How long a leader backs off after this number of refusals.</summary>
-    protected virtual TimeSpan Backoff(int refusals) =>
+    protected TimeSpan Backoff(int refusals) =>
         ExponentialBackoff.After(refusals - 1, FirstBackoff * settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval)
             * _random.NextFraction();
 

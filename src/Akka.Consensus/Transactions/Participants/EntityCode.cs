@@ -44,7 +44,7 @@ internal interface IEntityActor<TState>
 }
 
 /// <summary>Calls the application's code for an entity, so that only a committed operation leaves a trace.</summary>
-internal sealed class EntityCode<TState>(IEntityActor<TState> actor, ParticipantWiring wiring, ParticipantChecks checks,
+internal sealed class EntityCode<TState>(IEntityActor<TState> actor, ParticipantWiring wiring, ParticipantReports reports,
     OperationAdapters adapters) : IEntityCode<TState>
 {
     // From about this size, the copies take longer than the rest of a transaction.
@@ -98,7 +98,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
             var failure = new EntityStateException($"{actor.PersistenceId} cannot apply the committed {operation.GetType().Name} of "
                 + $"{origin}. Deploy an Apply that accepts this operation, and do not delete events. "
                 + $"Apply threw {cause.GetType().Name}: {cause.Message}", cause);
-            checks.ReportFailure(failure);
+            reports.ReportFailure(failure);
             throw failure;
         }
     }
@@ -134,7 +134,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
         return next;
     }
 
-    private void Warn(string problem) => checks.Problems.Report($"{actor.GetType().Name} {problem} If Check and Apply change nothing in "
+    private void Warn(string problem) => reports.Problems.Report($"{actor.GetType().Name} {problem} If Check and Apply change nothing in "
         + "place, override MayChangeStateInPlace with false, or set akka.consensus.transactions.copy-mutable-state = off.",
         degrades: false);
 }

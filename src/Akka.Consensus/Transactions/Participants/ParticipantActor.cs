@@ -33,6 +33,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly ParticipantEffects _effects;
     private readonly BranchTraces _traces;
     private readonly VoteOwners _owners;
+    private readonly ParticipantChecks _checks;
     private readonly CheckpointWriter _snapshots;
     private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
@@ -48,7 +49,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             StableName = Wiring.StableName,
             WallClockOffset = RequestTags.WallClock - Clock.Now,
         };
-        Checks = new ParticipantChecks(Context, this, Role, _log);
+        Reports = new ParticipantReports(Context, this, Role, _log);
+        _checks = new ParticipantChecks(Context, this, Role, Reports);
         _owners = new VoteOwners(Role);
         _traces = new BranchTraces(Role, WhenDurable);
         OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings);
@@ -57,8 +59,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         int? interval = SnapshotStores.IsChosen(Context.System.Settings.Config) ? Wiring.Settings.ParticipantSnapshotInterval : null;
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
             _lease = new JournalLease(Context, this, retention);
-        _snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Checks, _log);
-        OwnJournal = new ParticipantJournal(this, OwnRecovery, _snapshots.Plan, _lease, Checks);
+        _snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Reports, _log);
+        OwnJournal = new ParticipantJournal(this, OwnRecovery, _snapshots.Plan, _lease, Reports);
         _effects = new ParticipantEffects(_timers, _owners, OwnJournal, stored => Store(_owners.Sign(stored)), Send, Expect, Tell);
         if (interval is null)
             SnapshotPluginId = SnapshotStores.None; // the default store fails if it cannot create its folder
@@ -89,9 +91,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private protected ParticipantWiring Wiring { get; }
 
-    private protected ParticipantChecks Checks { get; }
+    private protected ParticipantReports Reports { get; }
 
-    private protected ParticipantProblems Problems => Checks.Problems;
+    private protected ParticipantProblems Problems => Reports.Problems;
 
     /// <summary>Takes the effects of calls of the role, until <see cref="Execute"/>.</summary>
     private protected Effects Output => _effects.Buffer;
@@ -228,7 +230,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 OwnRecovery.Restore(offer);
                 _snapshots.Plan.Recovered(offer.Metadata, offer.Snapshot as ParticipantCheckpoint);
                 break;
-            case RecoveryCompleted when !Checks.CheckJournal(OwnRecovery.HasSkippedNumbers) || !CheckState():
+            case RecoveryCompleted when !_checks.CheckJournal(OwnRecovery.HasSkippedNumbers) || !CheckState():
                 Context.Stop(Self);
                 break;
             case RecoveryCompleted:
@@ -263,7 +265,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <inheritdoc/>
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
-        Checks.ReportFailure(reason);
+        Reports.ReportFailure(reason);
         OnJournalFailure(isWrite: false, reason, () => base.OnRecoveryFailure(reason, message));
     }
 
@@ -280,7 +282,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Whether to drop a message, because the participant may have lost what it needs for a true answer.</summary>
     private protected virtual bool Ignores(IMessage message) => false;
 
-    private protected virtual void OnVoteLost(TransactionId id) => Checks.ReportLostVote(id);
+    private protected virtual void OnVoteLost(TransactionId id) => Reports.ReportLostVote(id);
 
     /// <summary>Runs an action when everything stored before is durable.</summary>
     private protected void WhenDurable(Action then) => OwnJournal.WhenDurable(then);
@@ -312,7 +314,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// </summary>
     private protected void Do(PrepareBranch prepare)
     {
-        Checks.CheckEnlistment(prepare.Transaction);
+        _checks.CheckEnlistment(prepare.Transaction);
         using var scope = _traces.EnterPrepare(prepare.Transaction.Id);
         try
         {
@@ -324,7 +326,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         }
         catch (Exception unfit) when (unfit is not (InvariantException or EntityStateException))
         {
-            Checks.LogRefusal(prepare.Transaction.Id, unfit);
+            Reports.LogRefusal(prepare.Transaction.Id, unfit);
             Reject(prepare.Transaction.Id, AbortCause.Failed, unfit.Message);
         }
     }
@@ -385,7 +387,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         var result = OwnRecovery.Complete();
         if (result.Problem is { } problem)
         {
-            Checks.ReportState(problem, result.MayServe);
+            Reports.ReportState(problem, result.MayServe);
             _snapshots.Plan.KeepRecovered();
         }
         else
@@ -399,9 +401,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private void EndRecovery()
     {
         _lease?.Start();
-        Checks.Succeeded(isWrite: false);
-        Checks.CheckShard();
-        Checks.CheckOwners(_owners);
+        Reports.Succeeded(isWrite: false);
+        _checks.CheckShard();
+        _checks.CheckOwners(_owners);
         _snapshots.Plan.Start();
         if (OwnRecovery.WantsSnapshot)
             _snapshots.Plan.Hasten();
@@ -421,7 +423,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         var known = Role.Branches.Where(b => b.IsInDoubt || b.State == BranchState.Finishing).Select(b => b.Transaction.Id).ToHashSet();
         if (_isOneJournal)
-            Checks.RunHook(nameof(Recovered), () => Recovered(known));
+            Reports.RunHook(nameof(Recovered), () => Recovered(known));
         else
             Recovered(known); // it restores the resource, without which no decision can be carried out
         Role.Start(Clock.Now, Output);
@@ -477,7 +479,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Each message starts a failed entity again, so Akka's log entry is limited in rate too.</summary>
     private void OnJournalFailure(bool isWrite, Exception cause, Action logInAkka)
     {
-        if (!Checks.Failed(isWrite, cause))
+        if (!Reports.Failed(isWrite, cause))
             return;
         logInAkka();
         if (!ParticipantSupervision.IsSupervised(Self) && !MovableParticipants.StartsOnDemand(Self))

@@ -5,7 +5,7 @@ namespace Akka.Consensus.Transactions;
 
 /// <summary>Writes a participant's rows, and runs what must follow them, in their order.</summary>
 internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery recovery, SnapshotSchedule snapshots, JournalLease? lease,
-    ParticipantChecks checks)
+    ParticipantReports reports)
 {
     private readonly WriteOrder<Action> _writes = new(static action => action());
     private readonly Queue<object> _rows = new();
@@ -48,7 +48,7 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
         void End()
         {
             _rows.Dequeue();
-            checks.Succeeded(isWrite: true);
+            reports.Succeeded(isWrite: true);
             try
             {
                 done?.Invoke();

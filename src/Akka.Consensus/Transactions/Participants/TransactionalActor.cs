@@ -42,15 +42,15 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         : base(isOneJournal: true)
     {
         var adapters = new OperationAdapters(this, (ExtendedActorSystem)Context.System, Extension, Problems);
-        var code = new EntityCode<TState>(this, Wiring, Checks, adapters);
+        var code = new EntityCode<TState>(this, Wiring, Reports, adapters);
         var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _core = new EntityCore<TState>(Role, code, initial);
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters);
-        _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Checks);
+        _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Reports);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
-            new CommandEvents<TState>(_core, code, OwnJournal, _ownEvents), OwnJournal, Checks);
+            new CommandEvents<TState>(_core, code, OwnJournal, _ownEvents), OwnJournal, Reports);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
@@ -200,7 +200,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         {
             _core.Written(id: null);
             if (_hasHook)
-                Checks.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(Read(change.Operation))));
+                Reports.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(Read(change.Operation))));
             done();
         });
         return true;
@@ -257,7 +257,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     {
         _barrier.Release();
         _commands.Abandon();
-        if (((_hasHook && _core.IsWriting) || _commands.IsWaiting) && !Checks.HasFailed)
+        if (((_hasHook && _core.IsWriting) || _commands.IsWaiting) && !Reports.HasFailed)
         {
             Problems.Report($"{GetType().Name} was stopped before a command or {nameof(OnCommitted)} could run. Replace PoisonPill with "
                 + "a message of your own, also as the HandOffStopMessage. After TryChange, stop only when it is done.", degrades: false);
@@ -297,7 +297,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         Finish(finish.Transaction.Id, finish.Operation, finish.Decision);
         if (_hasHook && finish is { Decision: Decision.Commit, IsReadOnly: false, Transaction: var transaction })
         {
-            Checks.RunHook(nameof(OnCommitted),
+            Reports.RunHook(nameof(OnCommitted),
                 () => OnCommitted(CommittedOperation.Of(Read(finish.Operation), transaction, finish.Request)));
         }
     }

@@ -316,7 +316,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private void ReportIfDuplicate(bool hasSuccessor)
     {
         if (hasSuccessor && Role.StableName is null)
-            Checks.ReportDuplicate();
+            Reports.ReportDuplicate();
     }
 
     /// <summary>Rolls back a prepared transaction that got no yes vote.</summary>

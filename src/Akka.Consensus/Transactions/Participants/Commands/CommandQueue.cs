@@ -12,7 +12,7 @@ namespace Akka.Consensus.Transactions;
 /// they collect.
 /// </summary>
 internal sealed class CommandQueue<TState>(IActorContext context, Redelivery redelivery, CommandScheduler<TState> scheduler,
-    CommandEvents<TState> events, ParticipantJournal journal, ParticipantChecks checks)
+    CommandEvents<TState> events, ParticipantJournal journal, ParticipantReports reports)
 {
     private const string HasStopped = "The actor stopped while the command was waiting for a transaction. Send it again.";
 
@@ -99,7 +99,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
         _messages = [.. isCommand[false]];
         Release();
         foreach (var envelope in isCommand[true])
-            checks.RunHook("A refusal", () => Refuse(envelope.Sender, ((WaitingCommand)envelope.Message).Refusal, HasStopped));
+            reports.RunHook("A refusal", () => Refuse(envelope.Sender, ((WaitingCommand)envelope.Message).Refusal, HasStopped));
     }
 
     private void Release()
@@ -110,7 +110,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
 
     private void Refuse(IActorRef? sender, Func<string, object>? refusal, string reason)
     {
-        var text = checks.ReportRefusedCommand(reason);
+        var text = reports.ReportRefusedCommand(reason);
         sender?.Tell(refusal?.Invoke(text) ?? new Status.Failure(new InvalidOperationException(text)), context.Self);
     }
 

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Transactions;
 
 /// <summary>Finds the mistakes with the application's own events that would otherwise show only in a recovery or a projection.</summary>
 internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityCode<TState> code, OperationAdapters adapters,
-    ParticipantRecovery recovery, ParticipantChecks checks)
+    ParticipantRecovery recovery, ParticipantReports reports)
 {
     // For each type of Persist, its first event; null once that has been examined.
     private Dictionary<Type, object?>? _persisted;
@@ -24,7 +24,7 @@ internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityC
         if (hasTags && !_hasWarnedOfTags && recovery.HasTransactions && actor.EventTags.Count == 0)
         {
             _hasWarnedOfTags = true;
-            checks.Problems.Report($"{Class} tags the events of its commands, but not those of its transactions, so a query by tag misses "
+            reports.Problems.Report($"{Class} tags the events of its commands, but not those of its transactions, so a query by tag misses "
                 + "them. Override EventTags, and read them with CommittedOperations.", degrades: false);
         }
     }
@@ -56,16 +56,16 @@ internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityC
             var problem = $"It has stored a {stored.GetType().Name} with Akka's Persist, so its state lacks that event until it restarts. "
                 + "Store the event in RunCommand, with turn.Persist.";
             recovery.Restrict(RecoveryResult.PartlyRead(problem));
-            checks.ReportState(problem);
+            reports.ReportState(problem);
         }
     }
 
     private void Warn(Type type)
     {
-        checks.Problems.Report($"{Class} calls Persist, which does not change its state. Recovery passes such events to "
+        reports.Problems.Report($"{Class} calls Persist, which does not change its state. Recovery passes such events to "
             + "ApplyFormerEvent, which must return the state unchanged. To change it, call RunCommand or TryChange.", degrades: false);
         if (!actor.AppliesFormerEvents)
-            checks.ReportState(EntityState<TState>.DescribeIgnored(type));
+            reports.ReportState(EntityState<TState>.DescribeIgnored(type));
     }
 
     private bool Changes(TState state, object stored) =>

@@ -17,7 +17,7 @@ internal sealed class CheckpointWriter
 
     private readonly Eventsourced _actor;
     private readonly ParticipantRecovery _recovery;
-    private readonly ParticipantChecks _checks;
+    private readonly ParticipantReports _reports;
     private readonly ILoggingAdapter _log;
     private readonly JournalLease? _lease;
     private readonly int? _interval;
@@ -27,10 +27,10 @@ internal sealed class CheckpointWriter
     // The application has deleted the events up to this number.
     private long _deleted;
 
-    public CheckpointWriter(Eventsourced actor, int? interval, ParticipantRecovery recovery, JournalLease? lease, ParticipantChecks checks,
-        ILoggingAdapter log)
+    public CheckpointWriter(Eventsourced actor, int? interval, ParticipantRecovery recovery, JournalLease? lease,
+        ParticipantReports reports, ILoggingAdapter log)
     {
-        (_actor, _recovery, _lease, _checks, _log, _interval) = (actor, recovery, lease, checks, log, interval);
+        (_actor, _recovery, _lease, _reports, _log, _interval) = (actor, recovery, lease, reports, log, interval);
         Plan = new SnapshotSchedule(interval, DeleteEvents, actor.DeleteSnapshots) { Pruning = lease?.Pruning };
 
         void DeleteEvents(long upTo)
@@ -81,7 +81,7 @@ internal sealed class CheckpointWriter
             case SaveSnapshotSuccess saved when saved.Metadata.SequenceNr == _saving:
                 _saving = null;
                 Plan.Saved(saved.Metadata);
-                _checks.SnapshotSaved();
+                _reports.SnapshotSaved();
                 return true;
             case SaveSnapshotSuccess saved:
                 Plan.Demand(isNewestLost: saved.Metadata.SequenceNr == Plan.Durable);
@@ -121,7 +121,7 @@ internal sealed class CheckpointWriter
 
     private void OnApplicationDeleted(long upTo)
     {
-        _checks.CheckDeletion();
+        _reports.ReportDeletion();
         if (upTo <= Plan.Durable)
             return;
         _deleted = Math.Max(_deleted, upTo);
@@ -139,12 +139,12 @@ internal sealed class CheckpointWriter
         Plan.Failed();
         if (_deleted > Plan.Durable)
         {
-            _checks.ReportState($"It has deleted its events up to {_deleted}, and no snapshot with its votes replaces them. Remove the "
+            _reports.ReportState($"It has deleted its events up to {_deleted}, and no snapshot with its votes replaces them. Remove the "
                 + $"call of DeleteMessages, and restore the events from a backup. {cause}");
         }
         else if (_actor.LastSequenceNr - Plan.Durable > _interval * ToleratedIntervals)
         {
-            _checks.ReportNoSnapshots(_actor.LastSequenceNr - Plan.Durable, cause);
+            _reports.ReportNoSnapshots(_actor.LastSequenceNr - Plan.Durable, cause);
         }
     }
 
