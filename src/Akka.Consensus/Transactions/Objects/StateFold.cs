@@ -5,6 +5,15 @@ namespace Akka.Consensus.Transactions;
 /// Each function is rehearsed on the copy. If it changes the copy, the fold continues there. Otherwise it runs on the original, because a
 /// function that changes nothing may rely on the identity of objects. An immutable state needs neither copy nor rehearsal.
 /// </remarks>
+/// <example>
+/// The first state is the mutable list [a], and three functions follow.
+/// <code>
+/// function       runs on                       original   copy        State is
+/// reads Count    the copy, then the original   [a]        [a]         the original
+/// calls Add(b)   the copy, which changes       [a]        [a, b]      the copy
+/// calls Add(c)   the copy, with no rehearsal   [a]        [a, b, c]   the copy
+/// </code>
+/// </example>
 internal sealed class StateFold<TState>
 {
     private readonly ObjectImprint? _copy;

@@ -4,6 +4,10 @@ using Akka.Consensus.Core.AtomicCommit.Entities;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>The calls before one vote. They share one copy of a mutable state, until one of them changes it.</summary>
+/// <example>
+/// The state is the mutable list [a], and the operation adds b. Check only reads, so Run gets the same copy, and turns it into [a, b].
+/// Each call must begin with the actor's state, so the next one gets a new copy of [a]. The actor's list changes only at the commit.
+/// </example>
 internal sealed class StateTrial<TState>(IEntityActor<TState> actor, ParticipantWiring wiring, Func<StateFold<TState>> copy)
     : ITrial<TState>
 {

@@ -5,6 +5,7 @@ using Akka.Persistence;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Replays the events before a snapshot, to find the state that the snapshot should have.</summary>
+/// <remarks>EntityCore.Recover folds the same events, but it also takes the running participant's keys and replaces its state.</remarks>
 /// <param name="apply">Applies a committed operation.</param>
 /// <param name="applyFormer">Applies an event of another actor.</param>
 internal sealed class SnapshotAudit(Action<Operation> apply, Action<object> applyFormer)
