@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
 using Xunit;
@@ -12,14 +11,11 @@ namespace Akka.Consensus.Tests.Postgres;
 public sealed class PostgresServer : IAsyncLifetime
 {
     private const string Owner = "postgres";
-    private const string FolderVariable = "AKKA_CONSENSUS_POSTGRES";
-
-    // The server refuses to run as root. Only some distributions create a user for it.
-    private const string SystemUser = "nobody";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-postgres-").FullName;
     private readonly int _port = FreePorts.Take(1);
     private readonly int _maxPreparedTransactions;
+    private readonly PostgresLauncher _launcher;
     private int _databases;
 
     public PostgresServer()
@@ -27,11 +23,11 @@ public sealed class PostgresServer : IAsyncLifetime
     {
     }
 
-    internal PostgresServer(int maxPreparedTransactions) => _maxPreparedTransactions = maxPreparedTransactions;
-
-    private string Data => Path.Combine(_folder, "data");
-
-    private string Log => Path.Combine(_folder, "server.log");
+    internal PostgresServer(int maxPreparedTransactions)
+    {
+        _maxPreparedTransactions = maxPreparedTransactions;
+        _launcher = new PostgresLauncher(_folder) { InitOptions = ["-E", "UTF8", "--no-locale"] };
+    }
 
     /// <summary>Returns the connection string for a database of the server.</summary>
     /// <param name="database">The name of the database.</param>
@@ -72,71 +68,22 @@ public sealed class PostgresServer : IAsyncLifetime
     }
 
     /// <summary>Stops the server. Its sessions end.</summary>
-    public void Stop() => Run("pg_ctl", "stop", "-D", Data, "-w", "-t", $"{Patience.TotalSeconds}", "-s", "-m", "fast");
+    public void Stop() => _launcher.Stop();
 
     /// <summary>Starts the server after <see cref="Stop"/>.</summary>
-    public void Start() => Run("pg_ctl", "start", "-D", Data, "-w", "-s", "-l", Log);
+    public void Start() => _launcher.Start();
 
     public Task InitializeAsync()
     {
-        if (Environment.IsPrivilegedProcess)
-            Require(Start("chown", [SystemUser, _folder]));
-        Run("initdb", "-D", Data, "-U", Owner, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync", "--no-instructions");
-        File.AppendAllText(Path.Combine(Data, "postgresql.auto.conf"), string.Create(CultureInfo.InvariantCulture,
-            $"port = {_port}\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = ''\nshared_buffers = "
-                + $"16MB\nmax_prepared_transactions = {_maxPreparedTransactions}\n"));
-        Start();
+        _launcher.Create($"port = {_port}", "listen_addresses = '127.0.0.1'", "shared_buffers = 16MB",
+            $"max_prepared_transactions = {_maxPreparedTransactions}");
         return Task.CompletedTask;
     }
 
     public Task DisposeAsync()
     {
-        if (Directory.Exists(Data))
-            Run("pg_ctl", "stop", "-D", Data, "-w", "-s", "-m", "immediate");
+        _launcher.Kill();
         Directory.Delete(_folder, recursive: true);
         return Task.CompletedTask;
-    }
-
-    private void Run(string program, params string[] arguments)
-    {
-        var path = Path.Combine(Programs(), program);
-        Require(Environment.IsPrivilegedProcess ? Start("runuser", ["-u", SystemUser, "--", path, .. arguments]) : Start(path, arguments));
-    }
-
-    /// <summary>Debian keeps the server's programs off <c>PATH</c>, in a folder for each version.</summary>
-    private static string Programs()
-    {
-        const string Debian = "/usr/lib/postgresql";
-        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [];
-        string[] folders = Environment.GetEnvironmentVariable(FolderVariable) is { } given ? [given] :
-        [
-            .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator),
-            .. versions.OrderByDescending(version => (version.Length, version)).Select(version => Path.Combine(version, "bin")),
-        ];
-        return Array.Find(folders, folder => File.Exists(Path.Combine(folder, OperatingSystem.IsWindows() ? "initdb.exe" : "initdb")))
-            ?? throw new InvalidOperationException($"PostgreSQL was not found. Put initdb on PATH, or its folder in {FolderVariable}.");
-    }
-
-    private Process Start(string program, IReadOnlyList<string> arguments)
-    {
-        var start = new ProcessStartInfo(program,
-            arguments)
-        { WorkingDirectory = _folder, RedirectStandardError = true, RedirectStandardOutput = true };
-        return Process.Start(start)!;
-    }
-
-    // Standard error closes when the process exits. Standard output does not, because the server inherits it.
-    private void Require(Process process)
-    {
-        using (process)
-        {
-            process.WaitForExit(Patience);
-            if (process.ExitCode != 0)
-            {
-                throw new InvalidOperationException(
-                    $"{process.StartInfo.FileName} {string.Join(' ', process.StartInfo.ArgumentList)}: {process.StandardError.ReadToEnd()}"
-                    + (File.Exists(Log) ? File.ReadAllText(Log) : ""));
-            }
-        }
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Consensus.Chaos.Application;
+using Akka.Consensus.Tests.Postgres;
 using Npgsql;
 
 namespace Akka.Consensus.Chaos.Driver;
@@ -11,35 +12,30 @@ internal sealed class Database : IDisposable
 {
     private readonly string _folder;
     private readonly Layout _layout;
+    private readonly PostgresLauncher _server;
 
     public Database(string folder, Layout layout)
     {
         (_folder, _layout) = (folder, layout);
-        Execute("initdb -D postgres -U postgres -A trust --no-sync");
-        File.AppendAllText(Path.Combine(folder, "postgres", "pg_hba.conf"), "host all all samenet trust\n");
-        File.AppendAllText(Path.Combine(folder, "postgres", "postgresql.conf"), "max_prepared_transactions = 100\n");
-        Start();
+        _server = new PostgresLauncher(folder) { UsesUserNamespace = true };
+        _server.Create($"unix_socket_directories = '{folder}'", $"listen_addresses = '{(layout.HasSeats ? Layout.DatabaseHost : "")}'",
+            "max_connections = 300", "max_prepared_transactions = 100");
         if (layout.HasBank)
-            Execute($"psql {Client} -q -c \"{TableAccounts.Schema}\"");
+            RunClient("psql", "-q", "-c", TableAccounts.Schema);
     }
 
-    private string Client => $"-h '{_folder}' -U postgres";
-
-    private string Host => _layout.HasSeats ? Layout.DatabaseHost : "";
-
-    public void Start() => Execute($"pg_ctl start -D postgres -l postgres.log -o \"-k {_folder} -h '{Host}' -N 300\"");
+    public void Start() => _server.Start();
 
     /// <summary>Ends the server as a crash would.</summary>
-    public void Stop() => Execute("pg_ctl stop -D postgres -m immediate");
+    public void Stop() => _server.Kill();
 
-    public void Dump() => Execute($"pg_dump {Client} -f dump.sql {_layout.DatabaseName}");
+    public void Dump() => RunClient("pg_dump", "-f", "dump.sql", _layout.DatabaseName);
 
     /// <summary>Replaces a database with the last dump.</summary>
     public void Restore(string name)
     {
-        Execute($"psql {Client} -q -d template1 -c 'SET client_min_messages = error' -c 'DROP DATABASE IF EXISTS {name} (FORCE)' "
-            + $"-c 'CREATE DATABASE {name}'");
-        Execute($"psql {Client} -q -d {name} -v ON_ERROR_STOP=1 -f dump.sql");
+        RunClient("psql", "-q", "-d", "template1", "-c", $"DROP DATABASE IF EXISTS {name} (FORCE)", "-c", $"CREATE DATABASE {name}");
+        RunClient("psql", "-q", "-d", name, "-v", "ON_ERROR_STOP=1", "-f", "dump.sql");
     }
 
     public long Number(string query)
@@ -64,10 +60,6 @@ internal sealed class Database : IDisposable
 
     public void Dispose() => Stop();
 
-    // Debian keeps these programs off PATH, and they refuse to run as root.
-    private void Execute(string command) => Network.Shell($"""
-        cd '{_folder}'
-        for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done
-        unshare --map-user=65534 --map-group=65534 {command} > /dev/null
-        """);
+    private void RunClient(string program, params string[] arguments) =>
+        _server.Run(program, ["-h", _folder, "-U", "postgres", .. arguments]);
 }
