@@ -90,6 +90,12 @@ simulation() { tests/Akka.Consensus.Simulation/bin/Release/net10.0/akka-consensu
 
 chaos() { tests/Akka.Consensus.Chaos/bin/Release/net10.0/akka-consensus-chaos "$@"; }
 
+# The benchmarks are not in the solution. What they refer to is already built, and tests may be running from it.
+benchmarks=tests/Akka.Consensus.Benchmarks
+build_benchmarks() { dotnet build -c Release --no-dependencies -p:RunAnalyzers=true "$benchmarks"; }
+
+benchmark() { "$benchmarks/bin/Release/net10.0/Akka.Consensus.Benchmarks" "$@"; }
+
 logged() { grep -ahE "$@" "$results"/*.log || true; }
 
 sum() { logged '^(Passed|Failed)! ' | sed -E "s/.* $1: +([0-9]+).*/\1/" | awk '{ total += $1 } END { print total + 0 }'; }

@@ -1,5 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json;
+using Akka.Consensus.Benchmarks;
+using Akka.Consensus.Benchmarks.Bank;
+using Akka.Consensus.Benchmarks.Bank.Members;
 using Akka.Consensus.Benchmarks.Peers;
 using Akka.Consensus.Benchmarks.StateMachines;
 using Akka.Consensus.Cli;
@@ -32,12 +36,23 @@ if (args is [DatabaseLocks.Kind, var store, var number, var first, var data])
     return ExitCodes.Success;
 }
 
+// And the members of `bank`.
+if (args is [Member.Command, var setup])
+{
+    await Member.RunAsync(JsonSerializer.Deserialize<MemberSetup>(setup)!);
+    return ExitCodes.Success;
+}
+
 var seconds = Numbers.Option("--seconds", "How long each load is measured.", 5, 1, 600);
 var rounds = Numbers.Option("--rounds", "How often each system is started and measured.", 3, 1, 100);
 var picture = new Argument<FileInfo>("FILE") { Description = "The PNG file to write." };
 
 var peers = new Command("peers", "Measure Akka.Consensus, etcd, ZooKeeper and dotNext in turn, three members each.") { seconds, rounds };
 peers.SetAction((parsed, stop) => PeerComparison.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+
+var locks = new Command("locks", "Measure only the main rows of embedded voters, etcd and ZooKeeper.") { seconds, rounds };
+locks.SetAction((parsed, stop) => PeerComparison.RunLocksAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+peers.Add(locks);
 
 var basePort = new Option<int?>("--base-port") { Description = "The first port of the members. By default, free ports are chosen." };
 var watches = new Command("watches", "Measure only how soon a watch reports a write, beside etcd.") { seconds, rounds, basePort };
@@ -53,10 +68,18 @@ var sessions = new Command("sessions", "Measure only clients with a session each
 sessions.SetAction((parsed, stop) => PeerComparison.RunSessionsAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 peers.Add(sessions);
 
-var postgres = new Argument<string>("CONNECTION") { Description = "The connection string of an empty PostgreSQL database." };
+var postgres = new Argument<string?>("CONNECTION")
+{
+    Description = "The connection string of an empty PostgreSQL database. By default, a temporary server is started.",
+    Arity = ArgumentArity.ZeroOrOne,
+};
 var database = new Command("database", "Measure seats beside the other stores and DistributedLock.") { postgres, seconds, rounds };
-database.SetAction((parsed, stop) =>
-    PeerComparison.RunDatabaseAsync(parsed.GetRequiredValue(postgres), parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+database.SetAction(async (parsed, stop) =>
+{
+    var given = parsed.GetValue(postgres);
+    using var own = given is null ? new DurableDatabase() : null;
+    await PeerComparison.RunDatabaseAsync(given ?? own!.Connection, parsed.GetValue(rounds), parsed.GetValue(seconds), stop);
+});
 peers.Add(database);
 
 var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };
@@ -79,5 +102,10 @@ micro.SetAction(_ =>
     return summaries.All(s => !s.HasCriticalValidationErrors && s.Reports.All(r => r.Success)) ? ExitCodes.Success : ExitCodes.Failure;
 });
 
-return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, scaling, machines, console, micro }
-    .Parse(args).InvokeAsync();
+var root = new RootCommand("The benchmarks of Akka.Consensus, for Linux.")
+{
+    peers, BankCommand.Create(), scaling, machines, console, micro,
+};
+
+// After Ctrl+C, a benchmark needs time to stop its members and its database.
+return await root.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(30) });

@@ -25,37 +25,23 @@ internal static class PeerComparison
         public bool IsRate => Name.Split(' ')[^1] is "pairs/s" or "commands/s";
     }
 
+    private sealed record Contender(string Name, Func<LockService> Create, Measure[] Parts);
+
     public static async Task RunAsync(int rounds, int seconds, CancellationToken stop)
     {
-        List<(string Name, Func<LockService> Create, Measure[] Parts)> systems =
+        Contender[] systems =
         [
-            (Default, () => new Embedded(Embedded.WithDefaults), [PairsAsync, CommandsAsync, IdleAsync, FailoversAsync]),
-            (Threads, () => new Embedded(Embedded.WithThreads), [PairsAsync, CommandsAsync]),
-            (Node, () => new AkkaConsensus(Members), [PairsAsync, IdleAsync, FailoversAsync]),
+            new(Default, () => new Embedded(Embedded.WithDefaults), [PairsAsync, DetailsAsync, CommandsAsync, IdleAsync, FailoversAsync]),
+            new(Threads, () => new Embedded(Embedded.WithThreads), [PairsAsync, DetailsAsync, CommandsAsync]),
+            new(Node, () => new AkkaConsensus(Members), [PairsAsync, DetailsAsync, IdleAsync, FailoversAsync]),
+            .. InstalledPeers([PairsAsync, DetailsAsync, IdleAsync, FailoversAsync]),
+            new("dotNext", () => new DotNextRaft(), [CommandsAsync]),
         ];
-        AddPeer("etcd", Etcd.IsInstalled, Etcd.Packages, () => new Etcd());
-        AddPeer("ZooKeeper", ZooKeeper.IsInstalled, ZooKeeper.Packages, () => new ZooKeeper());
-        systems.Add(("dotNext", () => new DotNextRaft(), [CommandsAsync]));
         var (figures, floors) = (new List<Figure>(), new List<(double Sync, double RoundTrip)>());
         for (var round = 1; round <= rounds; round++)
         {
             floors.Add((Floor.SyncMs(), Floor.RoundTripMs()));
-            foreach (var (system, create, parts) in systems)
-            {
-                using var service = create();
-                await service.StartAsync(stop);
-                try
-                {
-                    foreach (var part in parts)
-                        await part(service, seconds, (name, value) => Report(new Figure(round, system, name, value)), stop);
-                }
-                catch (Exception stuck) when (stuck is TimeoutException or InvalidOperationException && !Ours.Contains(system))
-                {
-                    // ZooKeeper does not always recover from a frozen leader, and at times it stands still for a whole measurement.
-                    Terminal.Out.Line($"round {round}: {stuck.Message}; its other figures of this round are left out");
-                }
-            }
-
+            await TakeTurnsAsync(systems, round, seconds, Report, stop);
             await WatchesAsync(round, seconds, basePort: null, Report, stop);
             await ColdStartAsync(round, Report, stop);
             using var large = new Embedded(Embedded.WithDefaults);
@@ -64,29 +50,32 @@ internal static class PeerComparison
         }
 
         Print(figures);
-        Terminal.Out.Line(
-            $"one sync: {Spread(floors.Select(f => f.Sync))} ms; one round trip: {Spread(floors.Select(f => f.RoundTrip))} ms");
+        PrintFloors(floors);
 
-        void Report(Figure figure)
+        void Report(Figure figure) => Record(figures, figure);
+    }
+
+    /// <summary>Measures only the rates, the latency and the failovers of embedded voters, etcd and ZooKeeper.</summary>
+    public static async Task RunLocksAsync(int rounds, int seconds, CancellationToken stop)
+    {
+        Measure[] parts = [PairsAsync, FailoversAsync];
+        Contender[] systems = [new(Default, () => new Embedded(Embedded.WithDefaults), parts), .. InstalledPeers(parts)];
+        var (figures, floors) = (new List<Figure>(), new List<(double Sync, double RoundTrip)>());
+        for (var round = 1; round <= rounds; round++)
         {
-            Terminal.Error.Line($"round {figure.Round} of {rounds}, {figure.System}: {figure.Name}: {Text(figure.Value)}");
-            figures.Add(figure);
+            floors.Add((Floor.SyncMs(), Floor.RoundTripMs()));
+            await TakeTurnsAsync(systems, round, seconds, figure => Record(figures, figure), stop);
         }
 
-        void AddPeer(string name, bool isInstalled, string packages, Func<LockService> create)
-        {
-            if (isInstalled)
-                systems.Add((name, create, [PairsAsync, IdleAsync, FailoversAsync]));
-            else
-                Terminal.Error.Line($"{name} is not installed, and is left out: apt-get install {packages}");
-        }
+        Print(figures);
+        PrintFloors(floors);
     }
 
     /// <summary>Measures only the rows for watches.</summary>
     public static async Task RunWatchesAsync(int rounds, int seconds, int? basePort, CancellationToken stop)
     {
         if (!Etcd.IsInstalled)
-            Terminal.Error.Line($"etcd is not installed, and is left out: apt-get install {Etcd.Packages}");
+            ReportMissing("etcd", Etcd.Packages);
         var figures = new List<Figure>();
         for (var round = 1; round <= rounds; round++)
             await WatchesAsync(round, seconds, basePort, figures.Add, stop);
@@ -115,8 +104,8 @@ internal static class PeerComparison
                 await service.StartAsync(stop);
                 var many = await service.MeasureAsync(new Load(Clients: 64, seconds, WarmUp: service.FirstWarmUp), stop);
                 var one = await service.MeasureAsync(new Load(Clients: 1, seconds, WarmUp: service.WarmUp), stop);
-                figures.Add(new Figure(round, store, "one client, p50 ms", one.P50Ms));
-                figures.Add(new Figure(round, store, "64 clients, pairs/s", many.PairsPerSecond));
+                Record(figures, new Figure(round, store, "one client, p50 ms", one.P50Ms));
+                Record(figures, new Figure(round, store, "64 clients, pairs/s", many.PairsPerSecond));
             }
         }
 
@@ -150,6 +139,46 @@ internal static class PeerComparison
         }
     }
 
+    private static IEnumerable<Contender> InstalledPeers(Measure[] parts)
+    {
+        if (Etcd.IsInstalled)
+            yield return new("etcd", () => new Etcd(), parts);
+        else
+            ReportMissing("etcd", Etcd.Packages);
+        if (ZooKeeper.IsInstalled)
+            yield return new("ZooKeeper", () => new ZooKeeper(), parts);
+        else
+            ReportMissing("ZooKeeper", ZooKeeper.Packages);
+    }
+
+    private static void ReportMissing(string name, string packages) =>
+        Terminal.Error.Line($"{name} is not installed, and is left out: apt-get install {packages}");
+
+    private static void Record(List<Figure> figures, Figure figure)
+    {
+        Terminal.Error.Line($"round {figure.Round}, {figure.System}: {figure.Name}: {Text(figure.Value)}");
+        figures.Add(figure);
+    }
+
+    private static async Task TakeTurnsAsync(Contender[] systems, int round, int seconds, Action<Figure> report, CancellationToken stop)
+    {
+        foreach (var (system, create, parts) in systems)
+        {
+            using var service = create();
+            await service.StartAsync(stop);
+            try
+            {
+                foreach (var part in parts)
+                    await part(service, seconds, (name, value) => report(new Figure(round, system, name, value)), stop);
+            }
+            catch (Exception stuck) when (stuck is TimeoutException or InvalidOperationException && !Ours.Contains(system))
+            {
+                // ZooKeeper does not always recover from a frozen leader, and at times it stands still for a whole measurement.
+                Terminal.Out.Line($"round {round}: {stuck.Message}; its other figures of this round are left out");
+            }
+        }
+    }
+
     private static async Task SessionsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
     {
         var figures = await service.MeasureAsync(new Load(64, seconds) { Apart = true }, stop);
@@ -177,31 +206,36 @@ internal static class PeerComparison
         var load = new Load(64, seconds, WarmUp: service.WarmUp);
 
         // The members compile their code during the first load.
-        report("64 clients, pairs/s", (await LoadAsync(load with { WarmUp = 15 })).Figures.PairsPerSecond);
-        var many = await LoadAsync(load with { Clients = 256 });
-        report("256 clients, pairs/s", many.Figures.PairsPerSecond);
-        report("256 clients, CPU ms a pair", many.CpuMs);
+        report("64 clients, pairs/s", (await service.MeasureAsync(load with { WarmUp = 15 }, stop)).PairsPerSecond);
         await SessionsAsync(service, seconds, report, stop);
-        report("one hot lock, 64 clients, pairs/s", (await LoadAsync(load with { Hot = true })).Figures.PairsPerSecond);
-        var one = await LoadAsync(load with { Clients = 1 });
+        report("one hot lock, 64 clients, pairs/s", (await service.MeasureAsync(load with { Hot = true }, stop)).PairsPerSecond);
+        var one = await CostsAsync(service, load with { Clients = 1 }, stop);
         report("one client, p50 ms", one.Figures.P50Ms);
         report("one client, p99 ms", one.Figures.P99Ms);
         report("one client, CPU ms a pair", one.CpuMs);
         report("one client, context switches a pair", one.Switches);
+    }
+
+    private static async Task DetailsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
+    {
+        var many = await CostsAsync(service, new Load(256, seconds, WarmUp: service.WarmUp), stop);
+        report("256 clients, pairs/s", many.Figures.PairsPerSecond);
+        report("256 clients, CPU ms a pair", many.CpuMs);
         foreach (var (name, brief) in new[] { ("one client", new Load(1, 1)), ("256 clients", new Load(256, 1)) })
         {
             foreach (var stage in await service.BreakDownAsync(brief, stop))
                 report($"{name}, a command's p50 ms: {stage.Stage}", stage.P50Ms);
         }
+    }
 
-        async Task<(BenchJson Figures, double CpuMs, double Switches)> LoadAsync(Load measured)
-        {
-            var running = service.MeasureAsync(measured, stop);
-            var (cpu, switches) = await service.CostOfAsync(running);
-            var figures = await running;
-            var pairs = figures.PairsPerSecond * (measured.Seconds + measured.WarmUp);
-            return (figures, cpu / pairs, switches / pairs);
-        }
+    private static async Task<(BenchJson Figures, double CpuMs, double Switches)> CostsAsync(LockService service, Load load,
+        CancellationToken stop)
+    {
+        var running = service.MeasureAsync(load, stop);
+        var (cpu, switches) = await service.CostOfAsync(running);
+        var figures = await running;
+        var pairs = figures.PairsPerSecond * (load.Seconds + load.WarmUp);
+        return (figures, cpu / pairs, switches / pairs);
     }
 
     private static async Task CommandsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
@@ -248,6 +282,9 @@ internal static class PeerComparison
         return figures.Errors == 0 ? figures.MaxMs / 1000 : double.PositiveInfinity;
     }
 
+    private static void PrintFloors(List<(double Sync, double RoundTrip)> floors) => Terminal.Out.Line(
+        $"one sync: {Spread(floors.Select(f => f.Sync))} ms; one round trip: {Spread(floors.Select(f => f.RoundTrip))} ms");
+
     private static void PrintFigures(List<Figure> figures)
     {
         var systems = figures.Select(f => f.System).Distinct().ToList();
@@ -263,12 +300,13 @@ internal static class PeerComparison
     private static void Print(List<Figure> figures)
     {
         PrintFigures(figures);
+        var measured = Ours.Intersect(figures.Select(f => f.System)).ToList();
         var rows = figures.GroupBy(f => f.Name).ToList();
         TextTable.Write(Terminal.Out,
         [
-            ["ours / the better peer", .. Ours],
+            ["ours / the better peer", .. measured],
             .. rows.Where(row => row.Any(f => !Ours.Contains(f.System)))
-                .Select(string[] (row) => [row.Key, .. Ours.Select(system => Spread(Ratios(row, system)))]),
+                .Select(string[] (row) => [row.Key, .. measured.Select(system => Spread(Ratios(row, system)))]),
         ]);
     }
 

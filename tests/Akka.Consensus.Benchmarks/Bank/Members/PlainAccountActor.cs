@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 /// <summary>The commands of <see cref="AccountActor"/> in a plain persistent actor, with the same events and as many snapshots.</summary>
 internal sealed class PlainAccountActor(string number) : UntypedPersistentActor

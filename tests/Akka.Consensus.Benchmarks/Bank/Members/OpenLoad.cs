@@ -3,7 +3,7 @@ using System.Diagnostics;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Transactions;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 /// <summary>The calls that arrived or ended while the load was measured. The times are in milliseconds.</summary>
 internal sealed record OpenLoadResult(int Arrived, int Succeeded, int Refused, int Failed, double SuccessP50, double RefusalP50,

@@ -1,4 +1,4 @@
-namespace Akka.Consensus.Bank.Driver;
+namespace Akka.Consensus.Benchmarks.Bank.Driver;
 
 internal static class ProcessorTime
 {

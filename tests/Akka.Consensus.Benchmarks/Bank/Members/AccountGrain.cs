@@ -2,7 +2,7 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using Orleans.Transactions.Abstractions;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 public interface IAccountGrain : IGrainWithIntegerKey
 {

@@ -1,4 +1,4 @@
-namespace Akka.Consensus.Bank.Driver;
+namespace Akka.Consensus.Benchmarks.Bank.Driver;
 
 /// <summary>Measures the capacity of each row, and then what is left of it at multiples of that rate.</summary>
 internal sealed class Overload(Deployment deployment, int[] times, int settle, int length)

@@ -1,6 +1,6 @@
-using Akka.Consensus.Bank.Members;
+using Akka.Consensus.Benchmarks.Bank.Members;
 
-namespace Akka.Consensus.Bank.Driver;
+namespace Akka.Consensus.Benchmarks.Bank.Driver;
 
 /// <summary>Measures the systems in turns, and prints the round with the median rate. Progress goes to standard error.</summary>
 internal sealed class Comparison(string[] rows, int warmUp, int length, int rounds)

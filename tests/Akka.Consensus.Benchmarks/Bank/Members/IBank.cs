@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 /// <summary>One member's part of a system under test.</summary>
 internal interface IBank

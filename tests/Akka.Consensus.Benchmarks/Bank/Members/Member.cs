@@ -5,7 +5,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 internal sealed record MemberSetup(string System, int Index, int FirstPort, string Connection, string Hocon, string GroupKey)
 {

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 internal sealed class DepositSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {

@@ -1,6 +1,6 @@
-using Akka.Consensus.Bank.Members;
+using Akka.Consensus.Benchmarks.Bank.Members;
 
-namespace Akka.Consensus.Bank.Driver;
+namespace Akka.Consensus.Benchmarks.Bank.Driver;
 
 /// <summary>The accounts that take turns with others in a comparison.</summary>
 /// <param name="name">The name in the table.</param>

@@ -5,7 +5,7 @@ using Npgsql;
 using Orleans.Storage;
 using Orleans.Transactions;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 /// <summary>Accounts as grains with transactional state.</summary>
 internal sealed class OrleansBank(MemberSetup setup) : IBank

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 internal sealed record Deposit(long Amount);
 

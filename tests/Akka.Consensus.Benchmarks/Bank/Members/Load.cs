@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 /// <summary>The latencies are those of the commits, in milliseconds. An accepted command counts as a commit, and as a deposit.</summary>
 internal sealed record LoadResult(double[] Latencies, int Aborts, double Seconds, int Deposits)

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Akka.Consensus.Bank.Members;
+using Akka.Consensus.Benchmarks.Bank.Members;
 using Akka.Consensus.TestKit.Nodes;
 
-namespace Akka.Consensus.Bank.Driver;
+namespace Akka.Consensus.Benchmarks.Bank.Driver;
 
 /// <summary>What a deployment has used since its start.</summary>
 internal sealed record Usage(double MemberMs, double DatabaseMs, long SqlCommits, long EntityRows, long VoterRows, long Bytes);
@@ -17,13 +17,13 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-bank-").FullName;
     private readonly List<Process> _members = [];
-    private Database? _database;
+    private DurableDatabase? _database;
 
     public string System => program is null ? system : $"{system} of {program}";
 
     public async Task StartAsync(string hocon, string npgsql)
     {
-        _database = new Database(_folder);
+        _database = new DurableDatabase();
         var connection = $"{_database.Connection};No Reset On Close=true;Max Auto Prepare=8;Maximum Pool Size=16;{npgsql}";
         var port = FreePorts.Take(MemberSetup.Count);
         var groupKey = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
@@ -36,6 +36,14 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
                 WorkingDirectory = _folder,
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
+
+                // Several members share few cores, so none profiles its code, collects in the background, or spins.
+                Environment =
+                {
+                    ["DOTNET_TieredPGO"] = "0",
+                    ["DOTNET_gcConcurrent"] = "0",
+                    ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+                },
             })!);
 
             // The first member creates the tables, and is the primary silo of Orleans.

@@ -11,7 +11,7 @@ using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 /// <summary>Sharded accounts on the production setup with embedded voters. Like Orleans, it runs without TLS.</summary>
 internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBank

@@ -3,7 +3,7 @@ using Npgsql;
 using Orleans.Serialization;
 using Orleans.Storage;
 
-namespace Akka.Consensus.Bank.Members;
+namespace Akka.Consensus.Benchmarks.Bank.Members;
 
 /// <summary>A tuned grain storage: the state is binary, and a write is one prepared statement.</summary>
 internal sealed class GrainTable(NpgsqlDataSource database, Serializer serializer) : IGrainStorage

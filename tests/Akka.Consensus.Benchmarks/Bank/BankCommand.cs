@@ -1,0 +1,117 @@
+using System.CommandLine;
+using Akka.Consensus.Benchmarks.Bank.Driver;
+using Akka.Consensus.Benchmarks.Bank.Members;
+using Akka.Consensus.Cli;
+
+namespace Akka.Consensus.Benchmarks.Bank;
+
+/// <summary><c>bank</c> and its subcommands.</summary>
+internal static class BankCommand
+{
+    private static readonly Option<int> WarmUp = Positive("--warm-up", "Seconds of load before the first row.", 54);
+    private static readonly Option<int> Length = Positive("--length", "Seconds that each row is measured in a round.", 4);
+    private static readonly Option<int> Rounds = Positive("--rounds", "How often the systems take turns.", 5);
+    private static readonly Option<string> Hocon = new("--hocon") { Description = "Overrides Akka's configuration." };
+    private static readonly Option<string> Npgsql = new("--npgsql") { Description = "Is appended to the connection string." };
+
+    public static Command Create()
+    {
+        var systems = Choice("--systems", "What to measure.", [.. Member.Systems.Keys]);
+        var rows = Choice("--rows", "Callers/accounts. 'mixed' has nine commands for each transfer.",
+            [.. Load.Rows.Keys.Where(row => Load.Rows[row].HasTransfers)]);
+        var others = new Option<string[]>("--beside")
+        {
+            Description = "The programs of other builds of this benchmark, whose Paxos Commit takes turns too.",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        var bank = new Command("bank", "Measure transfers between accounts on three processes and PostgreSQL, beside Orleans.")
+        {
+            systems, rows, WarmUp, Length, Rounds, Hocon, Npgsql, others, CreateCommands(), CreateOverload(),
+        };
+        bank.SetAction(async (parsed, stop) =>
+        {
+            List<Deployment> deployments =
+            [
+                .. parsed.GetRequiredValue(systems).Select(system => new Deployment(system, stop)),
+                .. (parsed.GetValue(others) ?? []).Select(program => new Deployment("paxos", stop, Path.GetFullPath(program))),
+            ];
+            try
+            {
+                foreach (var deployment in deployments)
+                    await StartAsync(deployment, parsed);
+                return await CompareAsync(parsed, rows, [.. deployments.Select(each => new Contender(each.System, each))]);
+            }
+            finally
+            {
+                deployments.ForEach(deployment => deployment.Dispose());
+            }
+        });
+        return bank;
+    }
+
+    private static Command CreateCommands()
+    {
+        var rows = Choice("--rows", "Callers/accounts.", [.. Load.Rows.Keys.Where(row => !Load.Rows[row].HasTransfers)]);
+        var commands = new Command("commands", "Measure deposits by RunCommand, beside a plain persistent actor in the same processes.")
+        {
+            rows, WarmUp, Length, Rounds, Hocon, Npgsql,
+        };
+        commands.SetAction(async (parsed, stop) =>
+        {
+            using var deployment = new Deployment("paxos", stop);
+            await StartAsync(deployment, parsed);
+            return await CompareAsync(parsed, rows,
+                [new("Persist", deployment, AkkaBank.PlainRegion), new("RunCommand", deployment, AkkaBank.Region)]);
+        });
+        return commands;
+    }
+
+    private static Command CreateOverload()
+    {
+        var rows = Choice("--rows", "What is called. 'locks' and 'transactions' stand for two rows each.", [.. OpenLoad.Rows.Keys],
+            "locks", "transactions");
+        var times = new Option<int[]>("--times")
+        {
+            Description = "The arrival rates, as multiples of the capacity.",
+            AllowMultipleArgumentsPerToken = true,
+            DefaultValueFactory = _ => [1, 3, 10],
+        };
+        times.Validators.Add(given =>
+        {
+            if (given.Tokens.Any(token => int.TryParse(token.Value, out var number) && number < 1))
+                given.AddError("--times must be at least 1.");
+        });
+        var settle = Positive("--settle", "Seconds of overload before it is measured.", 13);
+        var length = Positive("--length", "Seconds that the capacity and each rate are measured.", 3);
+        var overload = new Command("overload", "Measure locks and transactions that arrive at a fixed rate, whatever the answers.")
+        {
+            rows, times, settle, length, Hocon, Npgsql,
+        };
+        overload.SetAction(async (parsed, stop) =>
+        {
+            var given = parsed.GetRequiredValue(rows);
+            var chosen = OpenLoad.Rows.Keys.Where(row => given.Contains(row) || given.Contains(row.Split('/')[0]));
+            using var deployment = new Deployment("paxos", stop);
+            await StartAsync(deployment, parsed);
+            var run = new Overload(deployment, parsed.GetRequiredValue(times), parsed.GetValue(settle), parsed.GetValue(length));
+            return await run.RunAsync(chosen) ? ExitCodes.Success : ExitCodes.Failure;
+        });
+        return overload;
+    }
+
+    private static Task StartAsync(Deployment deployment, ParseResult parsed) =>
+        deployment.StartAsync(parsed.GetValue(Hocon) ?? "", parsed.GetValue(Npgsql) ?? "");
+
+    private static async Task<int> CompareAsync(ParseResult parsed, Option<string[]> rows, Contender[] contenders)
+    {
+        var comparison =
+            new Comparison(parsed.GetRequiredValue(rows), parsed.GetValue(WarmUp), parsed.GetValue(Length), parsed.GetValue(Rounds));
+        return await comparison.RunAsync(contenders) ? ExitCodes.Success : ExitCodes.Failure;
+    }
+
+    private static Option<string[]> Choice(string name, string description, string[] all, params string[] groups) =>
+        new Option<string[]>(name) { Description = description, AllowMultipleArgumentsPerToken = true, DefaultValueFactory = _ => all }
+            .AcceptOnlyFromAmong([.. all, .. groups]);
+
+    private static Option<int> Positive(string name, string description, int usual) => Numbers.Option(name, description, usual, 1, 100_000);
+}
