@@ -26,7 +26,7 @@ public sealed class PoisonSpec
         var applied = 0;
         foreach (var kind in Samples.Of(Proto.Packet.Descriptor).GroupBy(s => ((Proto.Packet)s).BodyCase))
         {
-            foreach (var (what, message) in kind.SelectMany(Extremes.Of))
+            foreach (var (what, message) in kind.SelectMany(ExtremesOf))
             {
                 if (Read(message, ref applied) is { Message: ClientMessage asked and not OperatorRequest })
                     Give(group, RoleAddress.Client(asked.Client), asked, what);
@@ -45,7 +45,7 @@ public sealed class PoisonSpec
         var (read, answers) = (0, new HashSet<Type>());
         foreach (var sample in Samples.Of(Proto.Packet.Descriptor).Where(s => Read(s, ref read)?.Message is OperatorRequest))
         {
-            foreach (var (what, message) in Extremes.Of(sample))
+            foreach (var (what, message) in ExtremesOf(sample))
             {
                 if (Read(message, ref read) is not { Message: OperatorRequest asked })
                     continue;
@@ -85,7 +85,7 @@ public sealed class PoisonSpec
         foreach (var kind in Samples.Of(Proto.Packet.Descriptor).GroupBy(s => ((Proto.Packet)s).BodyCase))
         {
             var group = new WireGroup();
-            foreach (var (what, message) in kind.SelectMany(Extremes.Of))
+            foreach (var (what, message) in kind.SelectMany(ExtremesOf))
             {
                 if (Read(message, ref applied) is not { Message: not ClientMessage and var told })
                     continue;
@@ -105,6 +105,9 @@ public sealed class PoisonSpec
         Assert.True(applied > 500, $"{applied} were applied");
     }
 
+    // A message larger than a frame never arrives.
+    private static IEnumerable<Extreme> ExtremesOf(Google.Protobuf.IMessage sample) => Extremes.UpTo(OnTheWire.Frame, sample);
+
     private static void Give(WireGroup group, RoleAddress from, IMessage message, string what)
     {
         try
@@ -119,9 +122,6 @@ public sealed class PoisonSpec
 
     private static Serialization.Packet? Read(Google.Protobuf.IMessage message, ref int applied)
     {
-        // A message larger than a frame never arrives.
-        if (message.CalculateSize() > OnTheWire.Frame)
-            return null;
         try
         {
             var packet = MessageCodec.ReadPacket(message.ToByteArray());

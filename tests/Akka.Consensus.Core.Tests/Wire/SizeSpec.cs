@@ -32,7 +32,7 @@ public sealed class SizeSpec
     private static readonly RoleAddress From = RoleAddress.Proposer(new NodeId(new string('語', NodeId.MaxLength)));
 
     private static readonly Lazy<List<Command>> Commands =
-        new(() => [.. Read<Chosen>(Proto.Packet.BodyOneofCase.Chosen).Where(c => c.Entries.Count == 1).Select(c => c.Entries[0])]);
+        new(() => [.. Read<Chosen>(Proto.Packet.BodyOneofCase.Chosen, p => p.Chosen.Entries.Count == 1).Select(c => c.Entries[0])]);
 
     [Fact(DisplayName = "No command should serialize to more bytes than its Size, whatever its values")]
     public void No_command_should_take_more_than_its_size()
@@ -45,7 +45,7 @@ public sealed class SizeSpec
     [Fact(DisplayName = "No answer should serialize to more bytes than its Size, whatever its values")]
     public void No_answer_should_take_more_than_its_size()
     {
-        var answers = Read<SessionAnswers>(Proto.Packet.BodyOneofCase.SessionAnswers).Where(a => a.Items.Count == 1).ToList();
+        var answers = Read<SessionAnswers>(Proto.Packet.BodyOneofCase.SessionAnswers, p => p.SessionAnswers.Items.Count == 1);
         Assert.All(answers, a => Assert.True(Length(a) <= a.Items[0].Size + WireSize.Nesting + LengthOf(From),
             $"{a.Items[0]} takes {Length(a)} bytes"));
         Assert.True(answers.Count > 50);
@@ -184,12 +184,12 @@ public sealed class SizeSpec
 
     private static string Wide(int length) => new('語', length);
 
-    private static List<TMessage> Read<TMessage>(Proto.Packet.BodyOneofCase body)
+    private static List<TMessage> Read<TMessage>(Proto.Packet.BodyOneofCase body, Func<Proto.Packet, bool> isWanted)
         where TMessage : class, IMessage
     {
         var read = new List<TMessage>();
         foreach (var (_, message) in Samples.Of(Proto.Packet.Descriptor).Where(s => ((Proto.Packet)s).BodyCase == body)
-            .SelectMany(Extremes.Of))
+            .SelectMany(Extremes.Of).Where(extreme => isWanted((Proto.Packet)extreme.Message)))
         {
             try
             {

@@ -22,14 +22,20 @@ internal static class Extremes
     private static readonly ConcurrentDictionary<FieldDescriptor, List<object?>> Values = [];
 
     /// <summary>All extremes of a message.</summary>
-    public static IEnumerable<Extreme> Of(IMessage sample) => EachField(sample).Concat(AllFields(sample));
+    public static IEnumerable<Extreme> Of(IMessage sample) => EachField(sample, long.MaxValue).Concat(AllFields(sample));
 
-    private static IEnumerable<Extreme> EachField(IMessage sample)
+    /// <summary>The extremes of at most this size. It is much faster than a filter, because it does not fill the longest lists.</summary>
+    public static IEnumerable<Extreme> UpTo(int bytes, IMessage sample) =>
+        EachField(sample, bytes).Concat(AllFields(sample)).Where(extreme => extreme.Message.CalculateSize() <= bytes);
+
+    private static IEnumerable<Extreme> EachField(IMessage sample, long maxListBytes)
     {
         foreach (var (path, field) in FieldsOf(sample, []))
         {
             foreach (var value in ValuesOf(field))
             {
+                if (value is Count count && count.Items * MinItemBytes(At(sample, path), field) > maxListBytes)
+                    continue;
                 var copy = Samples.Copy(sample);
                 Apply(At(copy, path), field, value);
                 yield return new Extreme($"{sample.Descriptor.Name}: {string.Concat(path.Select(p => p.Name + "."))}{field.Name} = "
@@ -80,6 +86,9 @@ internal static class Extremes
             IMessage part => part,
             _ => null,
         };
+
+    // A message in a list also has a tag and a length.
+    private static long MinItemBytes(IMessage message, FieldDescriptor list) => PartOf(message, list)?.CalculateSize() + 2 ?? 1;
 
     private static void Apply(IMessage message, FieldDescriptor field, object? value)
     {

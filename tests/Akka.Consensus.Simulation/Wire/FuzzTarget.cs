@@ -85,7 +85,7 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
         foreach (var sample in Samples.Of(kind))
         {
             samples.Add(sample.ToByteArray());
-            samples.AddRange(Extremes.Of(sample).Where(e => e.Message.CalculateSize() < Longest).Select(e => e.Message.ToByteArray()));
+            samples.AddRange(Extremes.UpTo(Longest - 1, sample).Select(e => e.Message.ToByteArray()));
         }
 
         return samples;

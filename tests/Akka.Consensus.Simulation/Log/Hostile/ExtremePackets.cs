@@ -11,7 +11,7 @@ internal static class ExtremePackets
     private const int Longest = 32 * 1024;
 
     private static readonly Lazy<IReadOnlyList<byte[]>> Made = new(() =>
-        [.. Samples.Of(Packet.Descriptor).SelectMany(Extremes.Of).Select(e => e.Message.ToByteArray()).Where(b => b.Length <= Longest)]);
+        [.. Samples.Of(Packet.Descriptor).SelectMany(sample => Extremes.UpTo(Longest, sample)).Select(e => e.Message.ToByteArray())]);
 
     /// <summary>All packets, in a deterministic order.</summary>
     public static IReadOnlyList<byte[]> All => Made.Value;
