@@ -18,13 +18,14 @@ command -v shellcheck > /dev/null || packages+=(shellcheck)
 command -v chromium > /dev/null || packages+=(chromium)
 compgen -G '/usr/lib*/*/faketime/libfaketimeMT.so.1' > /dev/null || compgen -G '/usr/lib*/faketime/libfaketimeMT.so.1' > /dev/null \
   || packages+=(faketime)
-if [ "${#packages[@]}" -gt 0 ]; then
-  if [ "$(id -u)" -ne 0 ]; then
-    echo "the tests need more: sudo apt-get install ${packages[*]}"
-    exit 1
-  fi
-  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}"
+if [ "${#packages[@]}" -gt 0 ] && [ "$(id -u)" -ne 0 ]; then
+  echo "the tests need more: sudo apt-get install ${packages[*]}"
+  exit 1
 fi
+
+install_packages() {
+  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}"
+}
 
 folder=$(mktemp -d)
 cluster=
@@ -67,8 +68,9 @@ join_steps() {
   background=()
 }
 
-# Nothing else can run without it.
+# Nothing else can run without it. The build needs none of the missing packages, so they are installed meanwhile.
 build() {
+  [ "${#packages[@]}" -eq 0 ] || start_step "the installation" install_packages
   step "the build" dotnet build -c Release "$@"
   join_steps
   ! grep -q '^FAILED' "$results/steps" || finish
