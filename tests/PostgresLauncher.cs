@@ -50,7 +50,7 @@ internal sealed class PostgresLauncher(string folder)
     /// <summary>Runs one of PostgreSQL's programs in the folder, as the server's user.</summary>
     public void Run(string program, params string[] arguments)
     {
-        var path = Path.Combine(FindPrograms(), program);
+        var path = Find(program);
         if (UsesUserNamespace)
             Execute("unshare", ["--map-user=65534", "--map-group=65534", path, .. arguments]);
         else if (SwitchesUser)
@@ -59,8 +59,8 @@ internal sealed class PostgresLauncher(string folder)
             Execute(path, arguments);
     }
 
-    /// <summary>Debian keeps the server's programs off <c>PATH</c>, in a folder for each version.</summary>
-    private static string FindPrograms()
+    /// <summary>Debian keeps the server's programs off <c>PATH</c>, in a folder for each version. Some may have links.</summary>
+    private static string Find(string program)
     {
         const string Debian = "/usr/lib/postgresql";
         var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [];
@@ -69,8 +69,9 @@ internal sealed class PostgresLauncher(string folder)
             .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator),
             .. versions.OrderByDescending(version => (version.Length, version)).Select(version => Path.Combine(version, "bin")),
         ];
-        return Array.Find(folders, folder => File.Exists(Path.Combine(folder, OperatingSystem.IsWindows() ? "initdb.exe" : "initdb")))
-            ?? throw new InvalidOperationException($"PostgreSQL was not found. Put initdb on PATH, or its folder in {FolderVariable}.");
+        var file = OperatingSystem.IsWindows() ? $"{program}.exe" : program;
+        return folders.Select(each => Path.Combine(each, file)).FirstOrDefault(File.Exists)
+            ?? throw new InvalidOperationException($"PostgreSQL was not found. Put {program} on PATH, or its folder in {FolderVariable}.");
     }
 
     private void Control(params string[] arguments) => Run("pg_ctl", [.. arguments, "-D", Data, "--wait", "--timeout=90", "--silent"]);
