@@ -38,9 +38,11 @@ internal sealed class TlsOptions
 
     private static Config ChecksName => ConfigurationFactory.ParseString($"{TlsSettings.Section}.{CheckNameKey} = on");
 
+    public IEnumerable<Option> Options => _files.Append<Option>(_checkName);
+
     public void AddTo(Command command)
     {
-        foreach (var option in _files.Append<Option>(_checkName))
+        foreach (var option in Options)
             command.Options.Add(option);
     }
 

@@ -28,8 +28,8 @@ internal static class NewGroupCommands
             var own = node.IdIn(parsed) ?? application.Read(parsed)?.GetString("akka.consensus.node-id");
             return backup.Membership.UsedIds.Any(id => id.Value == own)
                 ? throw new CliException($"The old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}. Give a new --id.")
-                : RestoreAsync(backup, node.LoadStopped(parsed, NodeStart.Restore, application), next, parsed.GetValue(drill),
-                    parsed.GetValue(json));
+                : RestoreAsync(backup, node.LoadStopped(parsed, NodeStart.Restore, application), node.Repeat(parsed), next,
+                    parsed.GetValue(drill), parsed.GetValue(json));
         });
         return command;
     }
@@ -40,8 +40,8 @@ internal static class NewGroupCommands
         var command = new Command("recover",
             "Create a new group from a surviving node, after the permanent loss of a majority.") { epoch, json };
         var (node, application) = (new NodeOptions(command), new AppSettings(command));
-        command.SetAction(parsed =>
-            RecoverAsync(node.LoadStopped(parsed, NodeStart.AsConfigured, application), parsed.GetValue(epoch), parsed.GetValue(json)));
+        command.SetAction(parsed => RecoverAsync(node.LoadStopped(parsed, NodeStart.AsConfigured, application), node.Repeat(parsed),
+            parsed.GetValue(epoch), parsed.GetValue(json)));
         return command;
     }
 
@@ -59,15 +59,15 @@ internal static class NewGroupCommands
             $"The new epoch must be above the old one, {old.Epoch}, and at most {BeginEpoch.Max}.", ExitCodes.Usage);
     }
 
-    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, int epoch, bool isDrill, bool json)
+    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, string options, int epoch, bool isDrill, bool json)
     {
         using var pid = PidFile.Claim(settings.Id, settings.Folder);
         await using var node = new OfflineNode(settings.Config);
         await node.RestoreAsync(backup, epoch, isDrill);
-        return SayWhatIsNext(settings, epoch, isDrill, json);
+        return SayWhatIsNext(settings, options, epoch, isDrill, json);
     }
 
-    private static async Task<int> RecoverAsync(NodeSettings settings, int given, bool json)
+    private static async Task<int> RecoverAsync(NodeSettings settings, string options, int given, bool json)
     {
         var nothing = new CliException(
             $"{settings.Folder} contains no member's journal. Give a surviving node's data directory with --data.");
@@ -79,7 +79,7 @@ internal static class NewGroupCommands
         if (Terminal.ReadLine()?.Trim() is not (Sentence or EarlierSentence))
             throw new CliException("The confirmation does not match, so nothing was changed.");
         await node.RecoverAsync(survivor, epoch);
-        return SayWhatIsNext(settings, epoch, isDrill: false, json);
+        return SayWhatIsNext(settings, options, epoch, isDrill: false, json);
     }
 
     private static void Warn(LineWriter to, NodeSettings settings, Survivor survivor, int epoch)
@@ -105,12 +105,12 @@ internal static class NewGroupCommands
     private static string DescribeFolder(NodeSettings settings) => $"The data directory is {settings.Folder}."
         + (settings.IsEmbedded ? $" The settings were read from {string.Join(", ", settings.Files)} and the environment variables." : "");
 
-    private static int SayWhatIsNext(NodeSettings settings, int epoch, bool isDrill, bool json)
+    private static int SayWhatIsNext(NodeSettings settings, string options, int epoch, bool isDrill, bool json)
     {
         var files = settings.Files.Where(f => f != Path.Combine(settings.Folder, NodeSettings.ConfigFileName));
         var name = settings.Config.GetString("akka.consensus.name", "");
         var start = $"akka-consensus node {(name.Length > 0 ? $"--name {name}" : $"--id {settings.Id} --join")} --data {settings.Folder}"
-            + string.Concat(files.Select(f => $" --config {f}"));
+            + string.Concat(files.Select(f => $" --config {f}")) + options;
         if (settings.IsEmbedded)
             start = $"the application with {(name.Length > 0 ? $"Name = {name}" : $"NodeId = {settings.Id} and Join = true")}";
         if (json)

@@ -67,6 +67,18 @@ internal sealed class NodeOptions
             HoconFiles.Stack([Flags(parsed), options, .. (parsed.GetValue(_config) ?? []).Select(HoconFiles.Read).Reverse()]))
         : Load(parsed, start);
 
+    /// <summary>The given options that a later start needs too, beyond the node's name, folder and files.</summary>
+    public string Repeat(ParseResult parsed)
+    {
+        Option[] options = [_voters, _maxVoters, _zone, _bootstrapNodes, _peers, _listen, _advertise, .. _tls.Options];
+        return string.Concat(
+            from option in options
+            let given = parsed.GetResult(option)
+            where given is { Implicit: false }
+            from word in given.Tokens.Select(token => token.Value).Prepend(option.Name)
+            select $" {word}");
+    }
+
     private static Option<string> Text(string name, string value, string description) =>
         new(name) { Description = description, HelpName = value };
 

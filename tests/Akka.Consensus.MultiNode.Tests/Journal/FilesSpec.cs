@@ -89,6 +89,23 @@ public sealed class FilesSpec : IDisposable
         Assert.True(File.Exists(Path.Combine(data, "restored")));
     }
 
+    [Fact]
+    public async Task The_manuals_restore_of_a_standalone_voter_should_print_a_start_command_with_its_addresses()
+    {
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs/operations/backup.md"));
+        var shown = page.Split("akka-consensus restore monday.backup --name locks-0")[1].Split('#')[0];
+        var options = shown.Replace("/var/lib/akka-consensus", "data", StringComparison.Ordinal)
+            .Split([' ', '\\', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        var backup = Path.Combine(Repository.Root, "tests/Akka.Consensus.Tests/testdata/released/format-4.backup");
+        await File.WriteAllTextAsync(Path.Combine(_folder, "cluster.conf"), "akka.consensus.allow-plaintext = on");
+
+        var restored = await Tool.RunAsync(["restore", backup, "--name", "locks-0", .. options], _folder);
+
+        Assert.True(File.Exists(Path.Combine(_folder, "data", "restored")), $"{restored}");
+        Assert.Matches("Start the node: .* --config .*cluster.conf --peers consensus.example.org --listen 0.0.0.0 --advertise locks-0",
+            restored.Output);
+    }
+
     [Theory]
     [InlineData("", "--drill", "Production")]
     [InlineData("ASPNETCORE_ENVIRONMENT=Staging", "", "Staging")]
