@@ -77,11 +77,12 @@ internal static class OperatorHelpTexts
 
     public const string ResolveTransaction = """
         Examples:
-          akka-consensus transactions resolve order-17             shows what each participant knows
-          akka-consensus transactions resolve order-17 --commit
-          akka-consensus transactions resolve order-17 --abandon   for a participant that no longer exists
-          akka-consensus transactions resolve --all --abort        after a restore, or in a new group
+          akka-consensus transactions resolve order-17.5c0e6b1f2a9d4e37             shows what each participant knows
+          akka-consensus transactions resolve order-17.5c0e6b1f2a9d4e37 --commit
+          akka-consensus transactions resolve order-17.5c0e6b1f2a9d4e37 --abandon   for a participant that no longer exists
+          akka-consensus transactions resolve --all --abort                         after a restore, or in a new group
 
+        Give the whole id, as `akka-consensus transactions` prints it.
         Use --commit or --abort if the journal with the decision is permanently lost. Its node must not be a member of the group. The
         command never contradicts a decision that a participant or member reports. It cannot know what the caller was told, so check the
         application's records first. It needs the operator secret, if the group has one.
