@@ -14,17 +14,16 @@ internal static partial class Samples
         // sample begin
         services.AddReplicatedLocks();
         services.AddAkka("shop", akka => akka
-            .WithRemoting(address, port)
-            .WithClustering()
+            .WithRemoting(address, port)                          // this replica's own, such as "shop-0" and 4053
+            .WithClustering()                                     // needs no seed nodes
             .WithConsensus(new ConsensusOptions
             {
                 Name = name,                                      // such as "shop-0"; the same after a restart
-                Peers = peers,                                    // such as "shop-peers:4053"; no seed nodes are needed
+                Peers = peers,                                    // such as ["shop-0:4053", "shop-1:4053", "shop-2:4053"]
                 BootstrapNodes = ["shop-0", "shop-1", "shop-2"],  // the first three voters
-                MaxVoters = 5,                                    // five vote while five or more replicas run
-                DataDirectory = folder,                           // on a durable local disk
+                DataDirectory = folder,                           // on this replica's own durable disk
             })
-            .WithConsensusClustering());
+            .WithConsensusClustering());                          // your singletons and shards follow here
         // sample end
     }
 }
