@@ -58,10 +58,11 @@ public sealed class HostSamplesSpec : TestBed
             Assert.Equal((2, 1), (grants, reports.Count));
         });
 
-    [Fact(DisplayName = "The manual's further calls should all take effect")]
+    [Fact(DisplayName = "The manual's further calls should all take effect together")]
     public void The_further_calls_should_take_effect()
     {
-        var config = TestHost.ConfigurationOf(akka => Samples.Harden(akka.WithConsensus(), "Host=db;Database=voter1"));
+        var config = TestHost.ConfigurationOf(akka => akka.WithConsensus().WithConsensusHealthChecks().WithConsensusLease()
+            .WithPostgresJournal("Host=db;Database=voter1").WithHardenedSerialization());
 
         Assert.Equal("postgresql", ConsensusSettings.Create(config).Journal.Store);
         Assert.Equal(typeof(RefusingSerializer), Type.GetType(config.GetString("akka.actor.serializers.json")));

@@ -1,3 +1,4 @@
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Tests.Replication;
 using Manual;
@@ -20,7 +21,8 @@ public abstract class MapSamplesSpec(int voters)
 
         Assert.True(await Samples.TransferAsync(cluster.System(0), default));
         Assert.True(await Samples.TransferAsync(cluster.System(1), default));
-        Assert.Equal("rain", await Samples.TellAsync(cluster.System(0), cluster.System(2), default));
+        await cluster[0].PutAsync("today", "rain");
+        Assert.Equal("rain", (await cluster[2].GetAsync("today", Consistency.Causal(cluster[0].Seen))).Text());
         Assert.Equal(80, BitConverter.ToInt32((await cluster[2].GetAsync("bob", timeout: Patience)).Value.Span));
     }
 
@@ -37,18 +39,24 @@ public abstract class MapSamplesSpec(int voters)
         await UntilAsync(async () => (await stock[1].ListCopiesAsync()).All(c => c.Position == last));
         await cluster.StopAsync(0);
 
-        Assert.Empty(await Samples.FailOverAsync(cluster.System(1), default));
+        var copies = await stock[1].ListCopiesAsync(TimeSpan.FromSeconds(5));
+        await stock[1].PromoteAsync(copies.Where(c => !c.IsSilent).MaxBy(c => c.Position)!.Node);
 
+        Assert.Empty(await stock[1].ListDiscardedAsync());
         Assert.Equal("100", (await stock[2].GetAsync("ada", timeout: Patience)).Text());
     }
 
-    [Fact(DisplayName = "The manual's cart should be filled")]
+    [Fact(DisplayName = "A single write to a map with several masters should be read, and discard nothing")]
     public async Task The_cart_should_be_filled()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = paxos", voters: voters,
             further: "maps.carts.strategy = multi-master");
+        var carts = ReplicatedMaps.Get(cluster.System(2)).Get("carts");
 
-        Assert.Equal("2 apples".Length, await Samples.FillCartAsync(cluster.System(2), default));
+        await carts.PutAsync("cart/ada", "2 apples");
+
+        Assert.Equal("2 apples", (await carts.GetAsync("cart/ada", Consistency.Eventual)).Text());
+        Assert.Empty(await carts.ListDiscardedAsync());
     }
 
     [Trait("Tier", "gate")]

@@ -4,7 +4,6 @@ using Akka.Persistence.Query;
 using Akka.Persistence.Sql.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
-using Manual;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
@@ -41,7 +40,7 @@ public sealed partial class EntityStateSpec
         Task<object?[]> ResumeAtEachAsync() =>
             Task.WhenAll(events.Select(e => new CommittedOperations(System).ReadAsync(e.PersistenceId, e.SequenceNr, e.Event)));
 
-        Task ProjectAsync(Offset start) => Samples.ProjectAsync(System, start, (_, committed, offset) =>
+        Task ProjectAsync(Offset start) => AccountProjection.RunAsync(System, start, (_, committed, offset) =>
         {
             tagged.Add((((Move)committed.Operation).Amount, offset));
             return Task.CompletedTask;

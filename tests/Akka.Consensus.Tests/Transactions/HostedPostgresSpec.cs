@@ -46,7 +46,7 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     [Fact]
     public async Task Each_replica_should_reach_one_participant_which_moves_with_its_results()
     {
-        var voter = await StartShopAsync(akka => akka.WithPostgresParticipant<Samples.Invoices>("invoices", role: "sql"), "web");
+        var voter = await StartShopAsync(akka => akka.WithPostgresParticipant<Invoices>("invoices", role: "sql"), "web");
         var (first, second) = (await StartShopAsync(Add, "sql"), await StartShopAsync(Add, "sql"));
         IHost[] hosts = [voter, first, second];
         await UntilUpAsync(hosts);
@@ -61,13 +61,13 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         await first.StopAsync();
 
         var byName = AtomicCommit.Get(voter.System()).Begin(new() { Id = "sale-1" });
-        byName.EnlistSingleton("invoices", new Samples.WriteInvoice("ada"));
+        byName.EnlistSingleton("invoices", new WriteInvoice("ada"));
         Assert.Equal(2, NumberIn(await byName.ExecuteAsync(Patience)));
         Assert.Equal(4, NumberIn(await SellAsync(second, "after the move")));
         await UntilInvoicesAsync(4);
         Assert.Empty(ParticipantProblems.Of(second.System()).Degrading);
 
-        void Add(AkkaConfigurationBuilder akka) => akka.WithPostgresParticipant<Samples.Invoices>("invoices", _source, role: "sql");
+        void Add(AkkaConfigurationBuilder akka) => akka.WithPostgresParticipant<Invoices>("invoices", _source, role: "sql");
     }
 
     [Fact]
@@ -75,9 +75,9 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     {
         await StartShopAsync();
         var old = await StartShopAsync(akka =>
-            akka.WithSingleton<Samples.Invoices>("invoices", PropsOf("invoices"), new ClusterSingletonOptions { Role = "sql" }), "sql");
+            akka.WithSingleton<Invoices>("invoices", PropsOf("invoices"), new ClusterSingletonOptions { Role = "sql" }), "sql");
         Assert.IsType<Committed>(await SellAsync(old, "first"));
-        var host = await StartShopAsync(akka => akka.WithPostgresParticipant<Samples.Invoices>("invoices", _source, role: "sql"), "sql");
+        var host = await StartShopAsync(akka => akka.WithPostgresParticipant<Invoices>("invoices", _source, role: "sql"), "sql");
         Assert.IsType<Committed>(await SellAsync(host, "second"));
 
         await old.StopAsync();
@@ -118,7 +118,7 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         await UntilAsync(() => ActiveTransactions.Get(first.System()).List().Count == 0);
         await Task.WhenAll(StopAsync(earlier), StopAsync(later));
         var moved = await StartShopAsync(
-            akka => akka.WithPostgresParticipant<Samples.Invoices>("sales", _source, role: "sql", persistenceId: "orders"), "sql");
+            akka => akka.WithPostgresParticipant<Invoices>("sales", _source, role: "sql", persistenceId: "orders"), "sql");
         Assert.Equal(5, NumberIn(await SellAsync(moved, "fourth")));
         var repeat = await Assert.ThrowsAsync<TransactionIdReusedException>(() => SellAsync(moved, "third"));
         Assert.IsType<Committed>(repeat.FirstOutcome);
@@ -144,7 +144,7 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         {
             var payment = AtomicCommit.Get(host.System()).Begin(new() { Id = "payment" });
             payment.EnlistSingleton("revenue", new Samples.Fee(1, 1));
-            payment.Enlist(Find<Samples.Invoices>(host), new Samples.WriteInvoice("ada"));
+            payment.Enlist(Find<Invoices>(host), new WriteInvoice("ada"));
             return payment.ExecuteAsync(Patience);
         }
     }
@@ -161,7 +161,7 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         await host.StartAsync();
 
         var guarded = Assert.IsType<Aborted>(await RunAsync("guard"));
-        Assert.Equal((AbortKind.PreconditionFailed, new Samples.InvoiceNumber(7)), (guarded.Kind, guarded.Value));
+        Assert.Equal((AbortKind.PreconditionFailed, new InvoiceNumber(7)), (guarded.Kind, guarded.Value));
         foreach (var (script, reason) in new[]
         {
             ("bad result", "no serializer"), ("bad refusal", "no serializer"), ("null", "has returned null"), ("wrapped", "P0001"),
@@ -174,14 +174,14 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         }
 
         Assert.Equal((5, 5), (disposed.OfType<Scoped>().Distinct().Count(), disposed.OfType<Scripted>().Distinct().Count()));
-        Assert.Null(Assert.IsType<Committed>(await RunAsync("deadlock")).ResultOf<Samples.InvoiceNumber>(0));
+        Assert.Null(Assert.IsType<Committed>(await RunAsync("deadlock")).ResultOf<InvoiceNumber>(0));
         await UntilInvoicesAsync(1);
         await host.StopAsync();
 
         Task<TransactionOutcome> RunAsync(string script)
         {
             var transaction = AtomicCommit.Get(host.System()).Begin(new() { Id = "one id" });
-            transaction.Enlist(Find<Scripted>(host), new Samples.WriteInvoice(script));
+            transaction.Enlist(Find<Scripted>(host), new WriteInvoice(script));
             return transaction.ExecuteAsync(Patience);
         }
     }
@@ -192,21 +192,21 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     public async Task An_incomplete_setup_should_fail_the_start(bool hasCluster, string expected)
     {
         using var host = TestHost.Create(akka =>
-            (hasCluster ? akka.WithConsensusForDevelopment() : akka).WithPostgresParticipant<Samples.Invoices>("invoices"));
+            (hasCluster ? akka.WithConsensusForDevelopment() : akka).WithPostgresParticipant<Invoices>("invoices"));
 
         var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => host.StartAsync());
 
         Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
     }
 
-    private static long NumberIn(TransactionOutcome outcome) => Assert.IsType<Committed>(outcome).ResultOf<Samples.InvoiceNumber>(0).Value;
+    private static long NumberIn(TransactionOutcome outcome) => Assert.IsType<Committed>(outcome).ResultOf<InvoiceNumber>(0).Value;
 
     private static Task<bool> StopAsync(IActorRef actor) => actor.GracefulStop(Patience);
 
     private static Task<TransactionOutcome> SellAsync(IHost host, string id, string customer = "ada")
     {
         var sale = AtomicCommit.Get(host.System()).Begin(new() { Id = id });
-        sale.Enlist(Find<Samples.Invoices>(host), new Samples.WriteInvoice(customer));
+        sale.Enlist(Find<Invoices>(host), new WriteInvoice(customer));
         return sale.ExecuteAsync(Patience);
     }
 
@@ -214,14 +214,14 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
         UntilAsync(() => count.Equals(_server.Execute(_database, "SELECT count(*) FROM invoices")));
 
     private Props PropsOf(string persistenceId) => PostgresParticipant.Props(persistenceId, _source, async (transaction, operation, stop) =>
-        (await new Samples.Invoices().ExecuteAsync(transaction, operation, stop)).Refusal?.Reason);
+        (await new Invoices().ExecuteAsync(transaction, operation, stop)).Refusal?.Reason);
 
     private async Task<IActorRef> StartPlainAsync(IHost host, string persistenceId, string? sale = null)
     {
         // A watcher can learn of an actor's end before its parent has freed the name.
         await UntilAsync(() => ((ExtendedActorSystem)host.System()).Guardian.GetChild(["invoices"]).IsNobody());
         var actor = host.System().ActorOf(PropsOf(persistenceId), "invoices");
-        ActorRegistry.For(host.System()).Register<Samples.Invoices>(actor, overwrite: true);
+        ActorRegistry.For(host.System()).Register<Invoices>(actor, overwrite: true);
         if (sale is not null)
             Assert.IsType<Committed>(await SellAsync(host, sale));
         return actor;
@@ -251,10 +251,10 @@ public sealed class HostedPostgresSpec : ClusteredHosts, IDisposable
     {
         public async Task<PostgresVote> ExecuteAsync(DbTransaction transaction, object operation, CancellationToken cancellationToken)
         {
-            await new Samples.Invoices().ExecuteAsync(transaction, new Samples.WriteInvoice("ada"), cancellationToken);
-            return ((Samples.WriteInvoice)operation).Customer switch
+            await new Invoices().ExecuteAsync(transaction, new WriteInvoice("ada"), cancellationToken);
+            return ((WriteInvoice)operation).Customer switch
             {
-                "guard" => PostgresVote.No(new ParticipantRefusal("stale") { Value = new Samples.InvoiceNumber(7), IsFinal = false }),
+                "guard" => PostgresVote.No(new ParticipantRefusal("stale") { Value = new InvoiceNumber(7), IsFinal = false }),
                 "bad result" => PostgresVote.Yes(new Version(1, 0)),
                 "bad refusal" => PostgresVote.No(new ParticipantRefusal("no") { Value = new Version(1, 0) }),
                 "null" => null!,

@@ -34,7 +34,7 @@ public sealed class ProjectionHostSpec(PostgresServer server)
                 StartReadJournal(host);
             List<CommittedOperation> seen = [];
 
-            await Samples.ProjectAsync(host.System(), Offset.NoOffset(), (_, committed, _) =>
+            await AccountProjection.RunAsync(host.System(), Offset.NoOffset(), (_, committed, _) =>
             {
                 seen.Add(committed);
                 return Task.CompletedTask;

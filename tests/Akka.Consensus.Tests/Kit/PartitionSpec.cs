@@ -1,13 +1,10 @@
-// Packages: Akka.Consensus.TestKit.Xunit2
-using Akka.Consensus;
 using Akka.Consensus.TestKit;
 using Xunit;
 using Xunit.Abstractions;
 
-namespace Manual;
+namespace Akka.Consensus.Tests.Kit;
 
 [Trait("Tier", "gate")]
-// sample begin
 public sealed class PartitionSpec(ITestOutputHelper output) : ConsensusSpec(output)
 {
     [Fact]
@@ -27,4 +24,3 @@ public sealed class PartitionSpec(ITestOutputHelper output) : ConsensusSpec(outp
         await Cluster.EachVoterVotesAsync();
     }
 }
-// sample end
