@@ -10,6 +10,15 @@ using Akka.Consensus.Core.Members;
 namespace Akka.Consensus.Cli;
 
 /// <summary>All commands, and the format of their help.</summary>
+/// <remarks>
+/// To add a command:
+/// <list type="number">
+/// <item>Copy <c>LeaderCommand</c>, and list the new command here.</item>
+/// <item>Add its help to <c>HelpTexts</c>. <c>HelpSpec</c> requires an example that parses.</item>
+/// <item>Declare its JSON record in <c>JsonContext</c>. Report failures with a <c>CliException</c>.</item>
+/// <item>Test it in tests/Akka.Consensus.MultiNode.Tests/Commands/, and name it in docs/reference/cli.md.</item>
+/// </list>
+/// </remarks>
 internal static class CommandTree
 {
     private const string Name = "akka-consensus";

@@ -18,6 +18,12 @@ namespace Akka.Consensus;
 /// <summary>A setting below <c>akka.consensus</c> is invalid. The message names the key and what to set.</summary>
 public sealed class ConsensusConfigurationException(string message) : Exception(message);
 
+// To add a setting:
+// 1. Add the key to reference.conf, because a node refuses keys that this file lacks. Name it in docs/reference/configuration.md.
+// 2. Read and check it here, or in JournalSettings. The key max-questions is an example.
+// 3. If a core needs it, add it with the same default to GroupSettings or ClientSettings. Let the simulator vary it in LogPlan.
+// 4. If hosts should set it in code, add it to ConsensusOptions.
+
 /// <summary>The settings below <c>akka.consensus</c>. Immutable.</summary>
 public sealed class ConsensusSettings
 {

@@ -5,6 +5,21 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>A request of a session about locks.</summary>
+/// <remarks>
+/// Earlier releases cannot apply an unknown request, so a new kind needs a new format. <c>git grep ForceRelease</c> shows an example of
+/// each step:
+/// <list type="number">
+/// <item>Add the record, with <c>Size</c>, <c>IsBounded</c>, and an <c>AddTo</c> that begins with an unused number. Set
+/// <c>IsForOperators</c> if it needs the operator secret.</item>
+/// <item>Handle it in <c>LockTable.Apply</c>, and save new state in <c>LockTableCodec</c>.</item>
+/// <item>Add it to consensus.proto and <c>CommandMapping</c>, and record its bytes with <c>FormatsSpec</c>. A new answer also needs
+/// <c>AnswerCodec</c> and <c>AnswerMapping</c>.</item>
+/// <item>Send it in <c>LockClient</c>, and handle its answer in <c>Operations</c>.</item>
+/// <item>Pass the call from the API through SessionClient.cs, Calls.cs, LockClientShell.cs and PendingCalls.cs.</item>
+/// <item>In the simulator, send it in <c>Workload</c>, and model it in <c>ReferenceLocks</c>. Extend LockChecks.cs and EventChecks.cs if it
+/// changes holders or causes events.</item>
+/// </list>
+/// </remarks>
 internal abstract record LockRequest : Request
 {
     /// <summary>The lock; of several locks, the first.</summary>

@@ -8,6 +8,16 @@ using Body = Akka.Consensus.Serialization.Proto.Packet.BodyOneofCase;
 namespace Akka.Consensus.Serialization;
 
 /// <summary>Maps the messages between voters to protobuf and back.</summary>
+/// <remarks>
+/// To add a message:
+/// <list type="number">
+/// <item>Add the record, and its arrow in the drawing, to its folder's Messages.cs. Handle it in the receiving role.</item>
+/// <item>Give it a number in consensus.proto, and map it here. Registers and transactions have their own files beside these two.</item>
+/// <item>Add a sample to <c>ConsensusSerializerSpec</c>, <c>RegisterWireSpec</c> or <c>TransactionWireSpec</c>, and record its bytes with
+/// <c>FormatsSpec</c>.</item>
+/// <item>If a participant sends it, allow it in <c>SenderCheck</c>. If a scene shows it, add it to <c>TraceText</c>.</item>
+/// </list>
+/// </remarks>
 internal static class LogMapping
 {
     public static bool TryWrite(IMessage message, Proto.Packet to)

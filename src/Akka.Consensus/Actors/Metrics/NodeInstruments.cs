@@ -6,6 +6,15 @@ using Akka.Consensus.Telemetry;
 namespace Akka.Consensus.Actors.Metrics;
 
 /// <summary>The metrics of the voters in this process. There is usually one; the tag <c>node</c> distinguishes them.</summary>
+/// <remarks>
+/// To add a metric:
+/// <list type="number">
+/// <item>Declare it here, or in <c>ClientInstruments</c>. Use a <c>Tally</c> or a <c>DurationHistogram</c>, which tolerate a listener that
+/// throws.</item>
+/// <item>Record it in the shell, with the tag <c>group</c>, and on a node also <c>node</c>. Gauges read <c>NodeView</c>.</item>
+/// <item>List it in docs/reference/metrics.md, and test it in <c>TelemetrySpec</c>.</item>
+/// </list>
+/// </remarks>
 internal static class NodeInstruments
 {
     private static readonly ConcurrentDictionary<NodeView, bool> Nodes = new();
