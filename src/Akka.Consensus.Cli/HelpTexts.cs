@@ -129,6 +129,10 @@ internal static class HelpTexts
         If this process is killed, they get the same signals. If it is suspended or cannot reach the cluster, they get SIGTERM after two
         thirds of --ttl, or later if --ttl is long. In both cases, SIGKILL arrives before another process can acquire the lock.
         SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGALRM are passed on to CMD. Durations: 500ms, 30s, 5m, 1h.
+        CMD inherits ignored signals, so under nohup it ignores SIGHUP too.
+        If CMD exits by itself, its descendants keep running. If a signal terminates CMD, they get SIGTERM, and SIGKILL 5 s later, before
+        the lock is released. After exit code 137, they get SIGKILL immediately.
+        CMD runs under a second process, lock-guard. If only that process is killed, CMD and its descendants are terminated too.
 
         Examples:
           akka-consensus lock backup -- pg_dump -f dump.sql shop
@@ -202,6 +206,8 @@ internal static class HelpTexts
         The sessions lose all locks that they hold or await. Their processes are notified, and `akka-consensus lock` then terminates
         its command. Until a process is notified, it may keep working while the next waiter holds its lock. Only a resource that checks
         fencing tokens is safe from that. The process opens a new session for its next request. The history records the event as `ended`.
+        Use this command for an unreachable client with a long time to live, or for one that exhausts the limits of the group. Of the 16,384
+        possible sessions, 64 are reserved for operators. Without an operator secret, every client may run this command.
 
         Examples:
           akka-consensus sessions end 1234
@@ -240,6 +246,8 @@ internal static class HelpTexts
         The holder is notified who released its lock, and `akka-consensus lock` then terminates its command. Until the holder is notified,
         it may keep working while the next waiter holds the lock. Only a resource that checks fencing tokens is safe from that. The history
         records the release.
+        Without --token, all holders lose the lock. The LockOwner of each also stops waiting for other locks. Without an operator secret,
+        every client may run this command.
 
         If the holder requested a lock delay, the delay takes effect, and the command reports that. Run the command again to end the delay
         immediately. `akka-consensus locks NAME` shows a lock with a delay in effect as `kept-back`.
@@ -284,6 +292,9 @@ internal static class HelpTexts
     private const string MapCopies = """
         With the strategies master-slave and backups one copy serves. When its node is lost, make sure that it is stopped, and promote the
         copy with the highest position. Writes that this copy lacks are listed as discarded when a node that has them returns.
+        If the promoted copy missed the previous promotion, there are two masters, and either may win. To prevent that, delete maps.db on
+        the node that was promoted first, before you restart that node.
+        At each start, a master waits for all other copies. If one stays down, promote the master again to end that wait.
 
         Examples:
           akka-consensus map copies stock
@@ -297,10 +308,17 @@ internal static class HelpTexts
         Each line is one transaction, with the CAUSE of its wait. Root blockers come first: others wait for them, and they wait for no
         other transaction. BLOCKS is the number of transactions behind one. AT is the process of the participant that the cause names.
         An attempt of ExecuteAsync has the id of its request, followed by a dot and 16 hexadecimal digits.
+        Only the first 100 characters of a request's id or of a key are shown. A participant's report is up to 1 s old. A process lists at
+        most its 500 oldest transactions. The lines after the count name the processes that have more, or that did not respond.
 
         With --details, each line shows what one coordinator or participant knows. A participant's STATE is preparing, in doubt (it voted
         yes, and holds its resources until it learns the decision), pre-committed or finishing. A coordinator's is undecided, or committed
         or aborted but not yet known to all. --json prints both lists, as summaries and transactions.
+          summaries      one for each transaction: id, request, protocol, state, seconds, cause, at, blockedBy, blocks, rootBlocker
+          transactions   the lines of --details: id, protocol, process, place, state, seconds, awaited
+          count          the number of those lines
+          answered       the processes that responded
+          notes          the lines after the count
 
         Examples:
           akka-consensus transactions

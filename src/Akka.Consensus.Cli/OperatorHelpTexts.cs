@@ -12,6 +12,7 @@ internal static class OperatorHelpTexts
         Afterwards, add the new nodes to akka.cluster.seed-nodes and to the clients' contact points. If you use transactions, keep a removed
         node's data directory until no participant is in doubt: a restarted node completes the transactions that began with it.
         If the group has maps whose strategy is not paxos, removing a first voter needs --force, because those maps permanently lose a copy.
+        A new node that cannot store snapshots stops fetching the log at 256 MiB. Repair its disk, or remove it.
 
         Examples:
           akka-consensus members                                 list the voters and learners, and their versions
@@ -62,6 +63,9 @@ internal static class OperatorHelpTexts
         differs, stalled, failed, outdated, missing and retired. Locks work in every condition. Each problem is listed with its remedy.
         BYTES is the size of the last saved state. VERSION is the version of the node's code, and IN-EFFECT is the version in the log.
         A Paxos map is listed as akka.consensus.maps/NAME. NAME alone also means the map, unless a state machine has that name.
+        skip is refused if the nodes or the format have changed since the command was sent, or if a node has restarted. Except for a map, a
+        restart on the same Linux host without a reboot does not count. A skipped call that has not returned blocks its thread until the
+        node restarts. A repair continues after --wait has passed.
 
         Examples:
           akka-consensus state-machines
@@ -87,6 +91,13 @@ internal static class OperatorHelpTexts
         command never contradicts a decision that a participant or member reports. It cannot know what the caller was told, so check the
         application's records first. It needs the operator secret, if the group has one.
         With --all, a transaction whose decision is known gets that decision, and one refusal does not stop the others.
+        Transactions that the present voters can decide are left alone. If a refused transaction stays undecided, the exit code is 1. With
+        --all, --json prints the lists transactions and refused.
+        A node counts as lost if it was removed, or if a quorum confirms that it is not a member. An id that a new group has reused does not
+        count as lost. Add --force if a participant or member does not respond. --commit also needs --force if a participant has no record
+        of the transaction, for example because it has only read. Your choice is recorded in a register below akka.consensus/resolved/, so
+        that a second operator cannot choose differently.
+        After --abandon, a participant that returns may abort a transaction that the others have committed.
 
         Exit codes: 0 success; 1 refused; 64 invalid usage; 75 cluster unreachable, or no quorum.
         """;
