@@ -14,6 +14,11 @@ public interface IPostgresHandler
     /// nothing outside the database transaction. An exception aborts the call, except that a deadlock, a serialization failure and a lock
     /// timeout are retried.
     /// </summary>
+    /// <remarks>
+    /// Those three errors are also retried if EF Core has wrapped the exception. If the result cannot be serialized, the changes are rolled
+    /// back, and the call is aborted as <c>Failed</c>. The same happens after <c>NOTIFY</c>, <c>LISTEN</c> or the use of a temporary table,
+    /// because PostgreSQL cannot prepare such a transaction.
+    /// </remarks>
     /// <param name="transaction">The database transaction. Neither commit it nor roll it back.</param>
     /// <param name="operation">The operation that was enlisted.</param>
     /// <param name="cancellationToken">Cancelled when the transaction is aborted.</param>

@@ -25,6 +25,12 @@ public static class JsonSerializerExtensions
     /// Members can be of the types <see cref="IActorRef"/>, <see cref="ActorPath"/> and <see cref="Address"/>.
     /// An operation or a result that loses data in JSON is refused, and the start logs a warning for types that cannot be read back.
     /// </summary>
+    /// <remarks>
+    /// For an operation that loses data or changes its class, <c>ExecuteAsync</c> and <c>CommitAsync</c> throw an <c>ArgumentException</c>,
+    /// and <c>TryChange</c> returns false. Such a result aborts its transaction. So does a value that cannot be read at all, such as one
+    /// with an abstract member, for which <c>TryChange</c> throws. Mark a cache with <c>[JsonIgnore]</c> or <c>[NonSerialized]</c>.
+    /// <para>The host also fails to start if a type implements two markers that have separate serializers.</para>
+    /// </remarks>
     /// <typeparam name="TMarker">The marker interface. Generic types that implement it cannot be serialized.</typeparam>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="identifier">The serializer's id. Journals store it, so never change it. 0 to 100, 2711 and 2712 are reserved.</param>

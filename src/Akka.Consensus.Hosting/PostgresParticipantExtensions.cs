@@ -17,6 +17,10 @@ public static class PostgresParticipantExtensions
     /// <see cref="IAtomicTransaction.EnlistSingleton"/>. The members must share a durable journal of Akka.Persistence, and the server must
     /// allow prepared transactions. The singleton takes its settings, such as its lease, from <c>akka.cluster.singleton</c>.
     /// </summary>
+    /// <remarks>
+    /// The server must have <c>max_prepared_transactions</c> above 0, or the participant logs an error and votes no.
+    /// <see cref="PostgresParticipant"/> has the rules for connections and failovers.
+    /// </remarks>
     /// <typeparam name="THandler">Runs the operations. It need not be registered as a service.</typeparam>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="name">The singleton's name. Do not change it, or the role, while transactions are in progress.</param>

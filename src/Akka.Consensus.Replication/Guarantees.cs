@@ -16,6 +16,22 @@ public enum Availability
 }
 
 /// <summary>What a strategy guarantees, and what it supports.</summary>
+/// <remarks>
+/// The strategies other than <c>paxos</c> have further limits.
+/// <para>With <c>two-phase</c>, <c>three-phase</c> and <c>paxos-commit</c>:</para>
+/// <list type="bullet">
+/// <item>A write may have about 26 KiB with three copies, and 15 KiB with five. Each written key's name counts twice.</item>
+/// <item>The voters need fixed addresses. If one moves during a write, those keys stay blocked until it returns to its former
+/// address.</item>
+/// <item>A copy that loses its journal is never refilled, so the map becomes read-only. To start again with an empty map, delete the
+/// journals and snapshots of all copies.</item>
+/// </list>
+/// <para>With <c>master-slave</c> and <c>backups</c>, the first master is the voter whose id sorts first. A master that has lost its disk
+/// serves nothing. <see cref="IReplicatedMap.PromoteAsync"/> has the rules for a promotion.</para>
+/// <para>With <c>multi-master</c>, if a copy is lost before it has sent a write to all others, only gossip repairs them. Gossip fails if
+/// the differences exceed one frame of Akka.Remote. In that case, restart the nodes that have the write. A key whose concurrent values
+/// alone exceed a frame is repaired only by its next write.</para>
+/// </remarks>
 public sealed record Guarantees
 {
     internal Guarantees()

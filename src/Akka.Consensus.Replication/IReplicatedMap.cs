@@ -208,6 +208,13 @@ public interface IReplicatedMap
     /// the former node had acknowledged and this copy lacks are not part of the map any more. When that node returns, it gets the map as it
     /// is then, and <see cref="ListDiscardedAsync"/> lists them.
     /// </summary>
+    /// <remarks>
+    /// Stop the former master first, because it keeps taking writes while it is cut off. If the promoted copy missed the previous
+    /// promotion, there are two masters, and either may win. To prevent that, delete <c>maps.db</c> on the node that was promoted first,
+    /// before you restart that node.
+    /// <para>At each start, a master waits for all other copies, in case one was promoted. If a copy stays down, promote the master again
+    /// to end that wait.</para>
+    /// </remarks>
     /// <param name="node">The id of the node, one of <c>akka.consensus.members</c>.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The copy may still be promoted.</param>

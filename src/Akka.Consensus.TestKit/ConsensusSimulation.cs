@@ -6,6 +6,17 @@ namespace Akka.Consensus.TestKit;
 /// A group of voters and the processes of an application, on one thread and in virtual time. The protocols and the clients are the real
 /// ones; the network, the disks and the clocks are simulated. Time passes whenever the test awaits something.
 /// </summary>
+/// <remarks>
+/// A test fails in these cases:
+/// <list type="bullet">
+/// <item>An assertion fails in a process, an actor or a resource, even if it is caught.</item>
+/// <item>A process's code throws, and neither a supervisor nor a worker's loop handles the exception.</item>
+/// <item>A task fails, and nobody awaits it. A task in a variable must be awaited within 5 s, or 30 s in a run with faults.</item>
+/// <item>The test waits ten virtual minutes for anything other than a delay, or ends before its processes have run.</item>
+/// </list>
+/// <para>The simulation uses private members of .NET's thread pool and timers. On a runtime that lacks them, it refuses the code that needs
+/// them.</para>
+/// </remarks>
 public sealed class ConsensusSimulation
 {
     private const int MostNameLength = 64;

@@ -32,6 +32,7 @@ public sealed class SimulatedProcess
     /// Its local ActorSystem, started on first use. Actors run in virtual time, in an order that the seed decides. A pause stops them, and
     /// a crash ends them without <c>PostStop</c>. <see cref="ReplicatedLocks.Get(ActorSystem)"/> returns this process's locks.
     /// </summary>
+    /// <remarks>Each message is one step, on any dispatcher. A supervisor's <c>withinTimeRange</c> uses virtual time too.</remarks>
     public ActorSystem System => Life.Actors.Value;
 
     /// <summary>Its registers.</summary>

@@ -26,6 +26,10 @@ public sealed record SimulationOptions
     public bool AllowRealClock { get; init; }
 
     /// <summary>Whether a test fails if it can reach a read of the real clock. By default, each such read is only a warning.</summary>
+    /// <remarks>
+    /// The search covers the test's assembly and the projects that it references. It skips NuGet packages, and can miss reflection and some
+    /// virtual calls.
+    /// </remarks>
     public bool FailOnRealClock { get; init; }
 
     /// <summary>

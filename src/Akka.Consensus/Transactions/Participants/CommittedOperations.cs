@@ -12,6 +12,8 @@ namespace Akka.Consensus.Transactions;
 /// <remarks>
 /// The process need not be a member of the cluster. If it runs nothing else of Akka.Consensus, create this object before the read journal,
 /// because it registers the serializer of the events. Or add <see cref="Consensus.DefaultConfig"/> to the configuration.
+/// <para>An operation is stored in the event of its vote, not of its commit. If the vote precedes the query's offset, it is read from the
+/// write journal. The events of commands and of a former class are not operations: read them from the envelope.</para>
 /// </remarks>
 /// <param name="system">An ActorSystem with the entities' journal and the serializers of their operations.</param>
 /// <param name="journalPluginId">The entities' write journal; empty for the default one.</param>

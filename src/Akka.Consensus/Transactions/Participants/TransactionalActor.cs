@@ -19,6 +19,10 @@ namespace Akka.Consensus.Transactions;
 /// Each operation is applied once, even if its messages arrive several times. <see cref="IAtomicTransaction.ExecuteAsync"/> waits for a
 /// held key, and <see cref="IAtomicTransaction.CommitAsync"/> is aborted. Operations and results are stored in the journal, and the state
 /// in snapshots: use serializers that stay compatible for years.
+/// <para>A receive timeout above 1 s is postponed for about 1 s after a commit, until the voters let the actor forget that commit. An
+/// entity that stops earlier is started again for that message, and writes a further row.</para>
+/// <para>The journal's event adapters are not applied to operations. If one would have converted a replayed operation, the actor reports a
+/// problem, and takes no snapshots.</para>
 /// </remarks>
 public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActor<TState>
 {
@@ -64,12 +68,21 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// whose type is mutable. A change in place then corrupts the state. The default is
     /// <c>akka.consensus.transactions.copy-mutable-state</c>.
     /// </summary>
+    /// <remarks>
+    /// Delegates, actor references and the static instances of an enum-like class are not copied. If an operation changes the state through
+    /// one of these, the actor fails. A part that owns a resource, such as native memory or a channel, is neither copied nor compared.
+    /// </remarks>
     protected virtual bool MayChangeStateInPlace => Wiring.Settings.CopiesMutableState;
 
     /// <summary>
     /// Decides whether a state that was read back from its snapshot equals the original. Only then is the snapshot stored. With null, the
     /// default, all fields without <see cref="NonSerializedAttribute"/> are compared.
     /// </summary>
+    /// <remarks>
+    /// By default, a collection may be read back as another class with the same items and comparer. Each <c>DateTime</c> must keep its
+    /// <c>Kind</c>. Two references to one object must still lead to one object if that object has setters, or if the actor has seen its
+    /// state changed in place. That last rule is off if <see cref="MayChangeStateInPlace"/> is false.
+    /// </remarks>
     protected virtual IEqualityComparer<TState>? SnapshotComparer => null;
 
     /// <summary>The tags of the events that <see cref="CommittedOperations"/> needs, for queries by tag. None by default.</summary>
@@ -86,6 +99,11 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// Whether the class from which this actor was converted may still run. If so, which is the default, the actor takes no snapshot of its
     /// own before its first transaction or <see cref="TryChange"/>. Return false when you will not roll back, or if there is no such class.
     /// </summary>
+    /// <remarks>
+    /// Until that transaction or change, the actor stores nothing that the former class cannot read. So begin those only when that class
+    /// will not run again. Meanwhile, commands can call <c>SaveSnapshot</c> as usual, and each start searches the events before such a
+    /// snapshot for votes.
+    /// </remarks>
     protected virtual bool SupportsFormerClass => true;
 
     /// <summary>Whether operations on different keys can make each other fail.</summary>
@@ -123,6 +141,11 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// Returns the state after an operation. It must have no side effects, because it is also called in recovery and to test an operation.
     /// Not called for an operation whose vote is <see cref="Vote.ReadOnly"/>.
     /// </summary>
+    /// <remarks>
+    /// An exception in the test before the vote aborts the transaction as <c>Failed</c>. The operation is also tested together with those
+    /// of other undecided transactions. If only that combination throws, <c>ExecuteAsync</c> waits until those are decided, but
+    /// <c>CommitAsync</c> and <c>TryChange</c> fail. Not every order is tested, so give operations that can overflow together a common key.
+    /// </remarks>
     protected abstract TState Apply(TState state, object operation);
 
     /// <summary>
@@ -140,6 +163,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <remarks>
     /// A crash or a PoisonPill can skip the call, and so can any stop before a <see cref="TryChange"/> is done. So restart timers in
     /// <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/> for work that must not be lost.
+    /// <para>It runs at most once for each operation, in the order of their effects. A transaction that was undecided during a recovery
+    /// gets its call later. The actor's transactions wait while this method runs. With an override, the application's messages wait while a
+    /// transaction's commit is written, so that a message that stops the actor skips no call.</para>
     /// </remarks>
     /// <param name="committed">The operation, and its transaction.</param>
     protected virtual void OnCommitted(CommittedOperation committed)
@@ -213,6 +239,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <remarks>
     /// The command is refused after <c>akka.consensus.transactions.command-timeout</c>, if the actor stops first, or if its recovery has
     /// missed events. The handler has then not run.
+    /// <para>While a command waits, new attempts of <c>ExecuteAsync</c> wait too, and <c>CommitAsync</c> is aborted. Waiting commands and
+    /// transactions then take turns. After a timeout, further commands are refused without waiting, until the blocking transaction is
+    /// decided.</para>
     /// </remarks>
     /// <param name="handler">The whole decision. In it and in its callbacks, <c>Sender</c> is that of the present message.</param>
     /// <param name="refusal">
@@ -227,6 +256,11 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     }
 
     /// <summary>Akka's method, which fails while the state lacks stored data. A later recovery could take it for complete.</summary>
+    /// <remarks>
+    /// Such a snapshot lacks the votes and ids. So once the actor takes snapshots of its own, it follows this one with its own, and sends
+    /// no <c>SaveSnapshotSuccess</c>. Recovery skips an application's snapshot that follows a transaction, unless earlier events are
+    /// deleted. It then takes the state through <c>RestoreFormerSnapshot</c>, and the votes and ids from the remaining events.
+    /// </remarks>
     public new void SaveSnapshot(object snapshot)
     {
         if (OwnRecovery.UnreadData is { } problem)
@@ -236,6 +270,11 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     }
 
     /// <summary>Akka's method, which fails while the state lacks stored data. A repair needs the events.</summary>
+    /// <remarks>
+    /// If recovery needs the deleted events, the actor takes a new snapshot, and a crash before that loses data. Do not delete the events
+    /// of a sharded entity or a singleton, because they fence its former instances. Set
+    /// <c>akka.consensus.transactions.prune-events-after</c> instead.
+    /// </remarks>
     public new void DeleteMessages(long toSequenceNr)
     {
         if (OwnRecovery.UnreadData is { } problem)

@@ -43,6 +43,12 @@ internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperati
 /// Operations use up to 16 connections of the data source. For decisions, the participant opens up to 4 more, outside that pool. Tested
 /// with Npgsql on PostgreSQL 15.
 /// </para>
+/// <para>The connections for decisions have the data source's settings, password provider and connection initializer. One that stops
+/// responding is replaced after the <c>Command Timeout</c>. If the server refuses the first of them, or if the data source is not an
+/// <c>NpgsqlDataSource</c> of Npgsql 8 to 10, the participant warns and uses the application's pool. An exhausted pool then blocks
+/// decisions.</para>
+/// <para>Replicate the database synchronously, or a failover can lose a prepared transaction. The participant cannot notice that loss after
+/// it has sent <c>COMMIT PREPARED</c>, or if it restarts between the decision and that statement.</para>
 /// </remarks>
 [SuppressMessage("Design", "CA1001",
     Justification = "Nothing has a timer, or is waited for by its handle; and what is under way may outlive the actor.")]
@@ -90,6 +96,10 @@ public sealed partial class PostgresParticipant : ParticipantActor
     /// <summary>
     /// Returns the Props of a participant that restarts if its journal fails: see <see cref="ParticipantActor.Supervised"/>.
     /// </summary>
+    /// <remarks>
+    /// With more than one replica, run these Props as a cluster singleton. If plain actors share a persistence id, only the one that
+    /// started last can vote. If each has its own id, a repeat on another replica reaches another participant, and can take effect again.
+    /// </remarks>
     /// <param name="persistenceId">The persistence id under which the journal stores its votes, and which marks its prepared transactions:
     /// unique, and the same after each restart.</param>
     /// <param name="database">The database: an <c>NpgsqlDataSource</c>. It must outlive the actor.</param>
