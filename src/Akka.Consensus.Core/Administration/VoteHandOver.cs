@@ -7,6 +7,7 @@ namespace Akka.Consensus.Core.Administration;
 /// <remarks>
 /// A learner waits too, because its promotion may already be proposed. The leader releases a node only when no change is pending, and no
 /// leader promotes a node that keeps announcing its stop. So a released node is in no quorum, however many nodes stop at the same time.
+/// <para>A node that gets no answer stops anyway, which can cost only availability.</para>
 /// </remarks>
 internal sealed class VoteHandOver(LeaderRole leader, Roster roster, bool hasSeats = false)
 {

@@ -10,6 +10,8 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// This is safe at any time: it only ends a wait for votes early, and copies decisions, which are final. It misses no transaction of Paxos
 /// Commit: a majority of the acceptors has stored it before any participant prepares, and a change of voters waits for the hand-over of a
 /// majority of the former ones.
+/// <para>That majority may include no acceptor of a transaction whose option <c>Failures</c> was lowered. The wait is also limited (see
+/// <c>Autopilot</c>). A transaction that then loses its acceptors is left to its participants, and finally to an operator.</para>
 /// </remarks>
 internal class DecisionHandOver(NodeId self, CommitSettings settings, CoordinatorState state)
 {

@@ -17,6 +17,11 @@ internal enum Kinship
 }
 
 /// <summary>Keeps a client with the group that it has met first, or that group's restored successor (R9). Not thread-safe.</summary>
+/// <remarks>
+/// A restored group inherits the lineage, but a drill or a new group does not. A client never returns from a restored group to the old one.
+/// So a restored node marks its answers as provisional until it has asked the members of its Akka cluster for their groups, and a member
+/// that knows another group ignores those answers.
+/// </remarks>
 internal class KnownGroup
 {
     /// <summary>The stamp of the client's group; null before its first answer.</summary>

@@ -13,6 +13,7 @@ namespace Akka.Consensus.Core.Client;
 /// Every call checks the clock first. So the application never learns that it holds a lock after the session's deadline: after a pause of
 /// any length, the first outcome is that the locks are lost.
 /// Call <see cref="Flush"/> after the calls of one turn, so that their requests leave in one message.
+/// <para>A release is not held back for the next acquire, because sending them together gains less than 10 %.</para>
 /// </remarks>
 /// <param name="self">The client's id.</param>
 /// <param name="secret">Proves that the id and its sessions belong to this client.</param>

@@ -13,6 +13,8 @@ internal static class ClusterLocks
     public const string QuarantinePrefix = Prefix + "quarantine/";
     public const string SeedPrefix = Prefix + "seed/";
     public const string DownedPrefix = Prefix + "downed/";
+
+    // An operator holds one of these two to have a member removed.
     public const string DownRequestPrefix = Prefix + "request-down/";
     public const string LeaveRequestPrefix = Prefix + "request-leave/";
 

@@ -18,6 +18,8 @@ internal readonly record struct Link(string One, string Other)
 /// Akka removes a downed member, and moves its actors, only when no dead link is left among the others. So this plans the downings that
 /// resolve all links, and chooses nobody unless that plan is complete. A plan downs only the worse end of a link, and keeps the quorum.
 /// Only two clusters are resolved even at the cost of the quorum: they never merge, and the downed voter returns when it is restarted.
+/// <para>A working voter that cannot join the cluster counts for the quorum after the wait. Its links are unknown, so if one of them is
+/// dead, the quorum returns only after a restart.</para>
 /// </remarks>
 /// <param name="wait">See <see cref="DowningSettings.LinkWait"/>.</param>
 internal class DeadLinks(TimeSpan wait)

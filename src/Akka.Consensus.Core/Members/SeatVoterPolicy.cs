@@ -6,6 +6,8 @@ namespace Akka.Consensus.Core.Members;
 /// <remarks>
 /// On disks, one voter would be the only copy of the state. With seats the database keeps the journal, so one voter costs only a longer
 /// wait if it crashes. In return, a single replica can start again after all have stopped.
+/// <para>If too many nodes stop gracefully to leave a quorum, the leader first makes one node the only voter. A crash never has that
+/// effect.</para>
 /// </remarks>
 /// <param name="leader">This node. The policy is applied only while it leads.</param>
 /// <param name="fewest">The configured number of voters, which is odd.</param>

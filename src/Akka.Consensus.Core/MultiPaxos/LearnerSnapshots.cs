@@ -6,6 +6,9 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// <summary>
 /// A learner's snapshots on their way to the disk: captured, assembled in a job if large, and stored. Not thread-safe.
 /// </summary>
+/// <remarks>
+/// More frequent snapshots do not speed up a restart with a million locks, and neither does delaying the election while the snapshot loads.
+/// </remarks>
 internal sealed class LearnerSnapshots(NodeId self, GroupSettings settings)
 {
     private const int LongLogBytes = 48 * 1024 * 1024;

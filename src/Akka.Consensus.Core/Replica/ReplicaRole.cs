@@ -9,6 +9,7 @@ namespace Akka.Consensus.Core.Replica;
 /// A replica of the state machine: applies the chosen entries and answers clients. The application's state machines run
 /// behind it: see <see cref="MachineKeeper"/>.
 /// </summary>
+/// <remarks>Followers apply entries without a delay. Applying them only every 10 ms gains less than 10 %.</remarks>
 internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner learner, IStateMachine state, MachineKeeper? machines = null)
     : IRole
 {

@@ -8,6 +8,10 @@ namespace Akka.Consensus.Core.Seats;
 /// All seats of a group. The table is the last row of one stream. A change is an insert at the next number, so the unique index decides
 /// races (rule 1). Immutable; a change that changes nothing returns the same instance.
 /// </summary>
+/// <remarks>
+/// The table's copy of the voters may lag, so it only guides the choice of a seat. A seat's journal is deleted only after the log has
+/// removed its id, and only if it has no transactions or has handed them over.
+/// </remarks>
 internal sealed record SeatTable
 {
     public const string Stream = "#seats";

@@ -5,6 +5,10 @@ namespace Akka.Consensus.Core.StateMachines;
 /// <summary>
 /// Decides when the leader proposes a <see cref="CheckMachine"/>, and with which version. Also frees the name of a retired state machine.
 /// </summary>
+/// <remarks>
+/// The digest of a copy that is flagged as different does not count in later checks, even if a snapshot carries that copy to another node.
+/// A check puts a new version into effect only when every voter has reported that version.
+/// </remarks>
 /// <param name="settings">The limits.</param>
 /// <param name="locale">This process's <see cref="MachineTerms.Locale"/>.</param>
 internal class CheckPlanner(GroupSettings settings, string locale)

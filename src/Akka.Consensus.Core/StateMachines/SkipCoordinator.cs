@@ -15,6 +15,21 @@ internal sealed record PendingSkip(HoldCommand Hold, long Request, TimeSpan Begu
 /// A report that a member is stuck is out of date when it arrives, because the call may return at any moment. So the leader first proposes
 /// a hold, which stops every lane. It proposes the skip when each member has confirmed that hold, and otherwise lets the lanes resume.
 /// Only the ballot that proposed a hold may follow it with a skip, so no <see cref="ResumeMachine"/> can come between the two.
+/// <para>Each process also enrolls in the log when it starts. With all confirmations, nobody has completed the command, and nobody
+/// will:</para>
+/// <list type="bullet">
+/// <item>A running node confirms only a command after its last completed one. A call that returns during the hold counts only if the lane
+/// resumes.</item>
+/// <item>A node's earlier process knew only entries before the present process enrolled. The node confirms such a command only if its file
+/// <c>applying-*</c> shows that the command was not completed.</item>
+/// <item>A node's later process finds the hold in its snapshot, which the node stores before it confirms. Without its journal, that process
+/// waits for its enrollment, which follows the hold.</item>
+/// <item>A removed node runs nothing after its removal. Only commands after the last change of nodes are confirmed.</item>
+/// <item>A new node runs nothing before the entry that adds it, which follows the hold.</item>
+/// </list>
+/// <para>The file <c>applying-*</c> is written before a result leaves the node, but is not synced. So it counts only in the same boot of
+/// the host, and with the registered journal. A confirmation names its hold, so it never counts for a later one. The proof assumes that a
+/// snapshot is not lost while its journal survives. <c>MachineWitness</c> has the rules for each node.</para>
 /// </remarks>
 internal class SkipCoordinator(GroupSettings settings)
 {

@@ -5,6 +5,17 @@ using Akka.Consensus.Transactions;
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>Checks and measures the transfers of the <see cref="Bank"/>.</summary>
+/// <remarks>
+/// The members' records must show the following:
+/// <list type="bullet">
+/// <item>The total is constant, and the history is strictly serializable. Each acknowledged transfer is applied once.</item>
+/// <item>After an abort other than <c>Overloaded</c>, only a concurrent or later call commits the id.</item>
+/// <item>No account stays in doubt, and no transaction stays prepared in PostgreSQL.</item>
+/// <item>A transfer to an account that cannot start never commits.</item>
+/// <item>The PostgreSQL participant aborts a call as <c>Failed</c> only while its database is down or unreachable, and for
+/// <see cref="BankRecovery.Limit"/> seconds afterwards.</item>
+/// </list>
+/// </remarks>
 internal static class BankAudit
 {
     /// <summary>Call it when the cluster has recovered. The bank stays closed afterwards.</summary>

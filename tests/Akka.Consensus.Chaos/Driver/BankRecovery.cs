@@ -4,6 +4,11 @@ using Akka.Consensus.Transactions;
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>Checks that no account of the <see cref="Bank"/> suffers from a fault for long after its end.</summary>
+/// <remarks>
+/// The time begins when the driver has undone the faults, all members are up, and each reaches the actors outside the bank. So it excludes
+/// restarts and failovers, which have <see cref="Run.RecoveryLimit"/>. It includes all back-offs of transactions. The accounts are called
+/// in pairs, so a violation may also name the partner of a late account.
+/// </remarks>
 internal static class BankRecovery
 {
     public const double Limit = 10;

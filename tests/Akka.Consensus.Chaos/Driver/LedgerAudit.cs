@@ -3,6 +3,10 @@ using Akka.Consensus.Chaos.Application;
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>Checks the answers that the members' <see cref="Ledger"/>s have recorded.</summary>
+/// <remarks>
+/// Tokens and counts must rise from call to call, and each register must keep its value. A restore may undo the counts and registers that
+/// are newer than its dump, but never lowers a token.
+/// </remarks>
 internal sealed class LedgerAudit(Deployment deployment)
 {
     private readonly List<(double From, double To)> _undone = [];

@@ -3,6 +3,10 @@ using Akka.Consensus.Chaos.Application;
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>Rounds of two or three overlapping faults. A seed fixes the faults and their times, but not how the processes react.</summary>
+/// <remarks>
+/// With a bank, each round also stalls the bank's database, or transfers to an account that cannot start. After the last round, a voter
+/// loses its disk during the transfers. <see cref="Run.RecoverAsync"/> judges each round.
+/// </remarks>
 internal static class SeededRun
 {
     private const double LatestStart = 8;

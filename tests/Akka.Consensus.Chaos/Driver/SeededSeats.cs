@@ -1,6 +1,10 @@
 namespace Akka.Consensus.Chaos.Driver;
 
 /// <summary>Rounds for voters in the database. Each has one event of a deployment, and a fault that overlaps it.</summary>
+/// <remarks>
+/// Each process has a new address and an empty folder, and may exit to take another seat. A recovery has more time than on disks, because
+/// it may include the start of all replicas and the <c>takeover-wait</c>.
+/// </remarks>
 internal static class SeededSeats
 {
     private const int Replicas = 3;

@@ -9,6 +9,8 @@ namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 /// <remarks>
 /// <see cref="Advance"/> and <see cref="Wait"/> have the rules. Nothing here can falsify an outcome, because a refusal says only that this
 /// attempt has not run.
+/// <para>Transactions share Akka.Remote's one connection to a node with the log, and that connection sends in order. Only the limits on
+/// transactions keep its queue short.</para>
 /// </remarks>
 internal class Admission(CommitSettings settings)
 {

@@ -4,6 +4,7 @@ namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 /// Tells an outage of a whole family, such as a stalled journal, from any number of broken participants. Failed attempts look the same in
 /// both, so it probes the participant that has last worked. Only if that one is silent too does the family's queue close. Not thread-safe.
 /// </summary>
+/// <remarks>Without this check, a stall would make each entity a suspect, and their probes could overload the cluster.</remarks>
 internal sealed class OutageCheck(CommitSettings settings)
 {
     private const int MaxFamilies = 1024;

@@ -14,6 +14,9 @@ namespace Akka.Consensus.Clustering.Workarounds;
 /// </para>
 /// <para>Akka also leaves a connection without a reader if a restarted process is still in its handshake, or is just connecting, when the
 /// cluster removes its predecessor.</para>
+/// <para>A silent connection to an unreachable member is closed too, so that TCP's back-off does not prolong an outage.</para>
+/// <para>This class would be needless if Akka closed unread connections, and kept a new endpoint registered when its predecessor
+/// stops.</para>
 /// </remarks>
 /// <param name="peers">The addresses of members and possible voters; null when this process is about to exit.</param>
 /// <param name="hasOurProvider">Whether the cluster uses our downing provider.</param>

@@ -12,6 +12,8 @@ namespace Akka.Consensus.Clustering.Workarounds;
 /// <remarks>
 /// Only the lease keeps the instances apart, and it is released after the entities have stopped. So an outdated response costs at most a
 /// restart of the shard. The stray's region forgets the allocation first, or it would start the shard again without asking.
+/// <para>Two effects remain. If a rebalance or a shutdown moves the waiting instance first, Akka drops its buffered messages. Akka also
+/// restarts a whole region if the coordinator forgets a shard for which that region is buffering.</para>
 /// </remarks>
 /// <param name="system">This process's ActorSystem.</param>
 /// <param name="shard">A shard of this process.</param>

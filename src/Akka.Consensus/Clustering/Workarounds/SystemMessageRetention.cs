@@ -14,6 +14,8 @@ namespace Akka.Consensus.Clustering.Workarounds;
 /// Renewing the watches afterwards would not do. A paused process makes no attempt, so it keeps its sequence numbers, and then
 /// quarantines every healthy peer that has discarded them. For the same reason, a peer that discards them is treated as Akka does.
 /// </para>
+/// <para>Akka has no setting for this, so this class replaces the supervisor strategy of Akka's endpoints. Each member states in the log
+/// whether it retains messages.</para>
 /// </remarks>
 internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedActor, IWithTimers
 {

@@ -13,7 +13,11 @@ using Microsoft.Win32.SafeHandles;
 namespace Akka.Consensus.Locks.Witness;
 
 /// <summary>Keeps this process's <see cref="SessionFile"/>, and closes the sessions of its predecessors. Thread-safe.</summary>
-/// <remarks>Without a witness directory, only a node that shuts down without a quorum leaves a file, in its data directory.</remarks>
+/// <remarks>
+/// Without a witness directory, only a node that shuts down without a quorum leaves a file, in its data directory.
+/// <para>An unlocked file proves an exit, because only the kernel releases the lock: the process takes it before the file has its final
+/// name, and never closes the file. A copy proves nothing, because the file records its own <c>FileIdentity</c>.</para>
+/// </remarks>
 internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSettings settings) : IExtension
 {
     // Only the kernel may close these. Application code can still run after its ActorSystem has terminated and was collected.

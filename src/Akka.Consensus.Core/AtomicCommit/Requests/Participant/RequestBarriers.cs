@@ -13,6 +13,8 @@ internal sealed record RequestBarrier(UInt128 Key, long Token, TimeSpan At);
 /// An attempt of a cancelled call may still be on its way when a repeat gives up, and no lookup can see it there. So the repeat raises a
 /// barrier before it reports an abort. The token is revealed only when it is stored, so no attempt that has already begun can carry it.
 /// A later call has it from the report or from a no vote. Unlike an order by timestamps, this needs no agreement of the callers' clocks.
+/// <para>A participant raises a barrier only if it has no receipt, and no attempt of the request is queued or in doubt there. A former
+/// instance might lack the receipt, but its write of the barrier fails. A barrier expires after <c>id-retention</c>.</para>
 /// </remarks>
 internal sealed class RequestBarriers(CommitSettings settings)
 {
