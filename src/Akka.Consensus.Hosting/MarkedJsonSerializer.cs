@@ -1,6 +1,5 @@
 using System.Runtime.Serialization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Consensus.Transactions;
 using Akka.Serialization;
@@ -22,8 +21,6 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
 
     /// <inheritdoc cref="JsonTypeCheck.FindProblem"/>
     public string? FindProblem(Type type) => JsonTypeCheck.FindProblem(type, _options);
-
-    public bool HasLostType(object value, object readBack) => readBack is JsonElement or JsonNode && value is not (JsonElement or JsonNode);
 
     public bool WritesSame(object value, object readBack) =>
         JsonElement.DeepEquals(JsonSerializer.SerializeToElement(value, _options), JsonSerializer.SerializeToElement(readBack, _options));

@@ -25,7 +25,7 @@ public sealed class JsonShapesSpec : TestBed
         (new Move((1, 2)), "To is lost"),
         (new Weigh(new Grams(3)), "Weight"),
         (new Ship(new Express("Oslo")), "the Express in Ship.By is read back as Delivery"),
-        (new Annotate(3), "the Int32 in Annotate.Note is read back as JsonElement"),
+        (Sealed.Of(3), "_count is lost"),
         (new Undo(new Stack<int>([1, 2])), "Undo.Steps differs"),
     ];
 
@@ -34,6 +34,8 @@ public sealed class JsonShapesSpec : TestBed
         new Ship(new Delivery("Oslo")),
         new Annotate(JsonElement.Parse("""{ "a": 1 }""")),
         new Annotate(null),
+        new Annotate(3),
+        new Annotate(new Dictionary<string, object> { ["source"] = "web", ["by"] = new Delivery("Oslo") }),
         new Pick(ImmutableArray.Create(1, 2)),
         new Pick(new OwnList([1, 2])),
         new Attach(JsonValue.Create(3), ActorRefs.Nobody),
@@ -84,6 +86,22 @@ public sealed class JsonShapesSpec : TestBed
 
         foreach (var value in Kept)
             await AssertAcceptedAsync(value);
+    }
+
+    [Fact]
+    public async Task Only_ExecuteAsync_should_refuse_the_loss_of_what_may_be_a_cache()
+    {
+        await StartAsync();
+        var cached = new Cached([4, 6]);
+        cached.Sum();
+
+        await Assert.ThrowsAsync<ArgumentException>(() => Begin(cached).ExecuteAsync(Patience));
+
+        Assert.IsType<Committed>(await Begin(cached).CommitAsync(Patience));
+        Assert.EndsWith("applied", await _entity.Ask<string>(cached, Patience), StringComparison.Ordinal);
+        var both = Begin(cached);
+        both.Enlist(_host!.System().ActorOf(Props.Empty), Altered[0].Value);
+        await Assert.ThrowsAsync<ArgumentException>(() => both.CommitAsync(Patience));
     }
 
     [Fact]
@@ -161,6 +179,31 @@ public sealed class JsonShapesSpec : TestBed
     public sealed class WithHiddenSetter : IData
     {
         public int Count { get; internal set; }
+    }
+
+    public sealed class Sealed : IData
+    {
+        private readonly int _count;
+
+        public Sealed()
+        {
+        }
+
+        private Sealed(int count) => _count = count;
+
+        public static Sealed Of(int count) => new(count);
+
+        public int Count() => _count;
+    }
+
+    public sealed class Cached(int[] lines) : IData
+    {
+        private Delivery? _label;
+        private int? _sum;
+
+        public int[] Lines { get; } = lines;
+
+        public (int, Delivery) Sum() => (_sum ??= Lines.Sum(), _label ??= new("Oslo"));
     }
 
     public sealed class WithoutSetter : IData

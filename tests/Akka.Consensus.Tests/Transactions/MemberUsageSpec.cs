@@ -49,6 +49,14 @@ public sealed class MemberUsageSpec
     }
 
     [Fact]
+    public void Only_the_named_members_should_count_as_retired()
+    {
+        Assert.False(Lacks(new Box(new[] { new Later(1, Tip: 30) }), new Box(new[] { new Narrowed(1) })));
+        Assert.False(Lacks(new Nested(1, new Deposit(2)), new Narrowed(1)));
+        Assert.True(Lacks(new Later(1, Tip: 30, Currency: "NOK"), new Narrowed(1)));
+    }
+
+    [Fact]
     public void An_initializer_should_be_the_default_even_if_the_constructor_validates()
     {
         Assert.False(Lacks(new Validated(1), new Deposit(1)));
@@ -76,6 +84,11 @@ public sealed class MemberUsageSpec
     private sealed record Box(object? Content);
 
     private sealed record Deposit(long Amount);
+
+    [RetiredMembers("Tip", "First", "First.Amount")]
+    private sealed record Narrowed(long Amount);
+
+    private sealed record Nested(long Amount, Deposit First);
 
     private sealed record Renamed(long Cents);
 

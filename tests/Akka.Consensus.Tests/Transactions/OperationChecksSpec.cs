@@ -16,7 +16,7 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
     {
         Inspect(new Stamped(1), out var loss);
 
-        Assert.Contains("Stamped.Id is lost", loss, StringComparison.Ordinal);
+        Assert.Contains("Stamped.Id is lost", loss?.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
     private Operation WithComputedField(object operation) =>
         Inspect(operation, out _) with { Members = Inspect(new ComputedMove("ada", 100), out _).Members };
 
-    private Operation Inspect(object operation, out string? loss) =>
+    private Operation Inspect(object operation, out OperationChecks.Loss? loss) =>
         Checks.Inspect(operation, Operations.Write((ExtendedActorSystem)node.System, operation), out loss);
 
     private sealed record Stamped(long Amount)

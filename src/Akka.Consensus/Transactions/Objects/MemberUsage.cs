@@ -17,6 +17,7 @@ namespace Akka.Consensus.Transactions;
 internal sealed class MemberUsage
 {
     private static readonly ConcurrentDictionary<Type, Member[]> Members = [];
+    private static readonly ConcurrentDictionary<Type, string[][]> Retired = [];
 
     // A member is identified by its own name and that of its parent, because types may be renamed.
     private readonly Dictionary<(string Parent, string Name), int> _uses = [];
@@ -38,6 +39,8 @@ internal sealed class MemberUsage
                 pending.Push((item, path, isUsed && !Equals(item, item is ValueType ? ZeroOf(item.GetType()) : null), fills));
             MayKeepUnknownFields |= value is Google.Protobuf.IMessage;
             var members = Members.GetOrAdd(value.GetType(), MembersOf);
+            foreach (var retired in Retired.GetOrAdd(value.GetType(), RetiredOf))
+                _uses.TryAdd((retired is [.., var parent, _] ? parent : path.Name, retired[^1]), 0);
 
             // The content of a cache may have a cache of its own, and so on without end.
             var unset = fills ? members.Select(member => member.Field).Where(field => field.GetValue(value) is null).ToArray() : [];
@@ -123,6 +126,9 @@ internal sealed class MemberUsage
         object? DeclaredDefaultOf(FieldInfo field) => Array.Find(parameters, p => p.HasDefaultValue
             && ObjectComparison.NameOf(field).Equals(p.Name, StringComparison.OrdinalIgnoreCase))?.DefaultValue;
     }
+
+    private static string[][] RetiredOf(Type type) =>
+        [.. type.GetCustomAttributes<RetiredMembersAttribute>().SelectMany(retired => retired.Names).Select(name => name.Split('.'))];
 
     public static bool IsOfLibrary(Type type) => type.Namespace?.Split('.')[0] is "System" or "Newtonsoft" or "Google";
 

@@ -35,38 +35,21 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     }
 
     /// <returns>The name of a member that differs; null if there is none.</returns>
-    public static string? FindDifference(object? left, object? right, Scope scope)
+    public static string? FindDifference(object? left, object? right, Scope scope) =>
+        FindMismatches(left, right, scope).FirstOrDefault()?.Member;
+
+    /// <summary>The parts that differ in a copy. It does not look into them.</summary>
+    public static IEnumerable<Mismatch> FindMismatches(object? value, object? copy, Scope scope = Scope.Operation)
     {
         var comparison = new ObjectComparison(scope);
-        comparison._pending.Push((left, right, null));
-        while (comparison._pending.TryPop(out var next))
-        {
-            if (comparison.IsSplit(next.Left, next.Right))
-                return $"the identity of an object that {Describe(next.Field)} shares with another reference";
-            if (!comparison.Matches(next.Left, next.Right, next.Field))
-                return Describe(next.Field);
-        }
-
-        return null;
-    }
-
-    /// <summary>Describes the first part of an operation that has another class in its copy, among those changes that matter.</summary>
-    public static string? FindChangedClass(object value, object copy, Func<object, object, bool> matters)
-    {
-        var comparison = new ObjectComparison(Scope.Operation);
         comparison._pending.Push((value, copy, null));
         while (comparison._pending.TryPop(out var next))
         {
-            if (comparison.Matches(next.Left, next.Right, next.Field) || next is not ({ } left, { } right, var field))
-                continue;
-            if (left.GetType() != right.GetType() && matters(left, right))
-                return $"the {left.GetType().Name}{(field is null ? "" : $" in {Describe(field)}")} is read back as {right.GetType().Name}";
+            var isSplit = comparison.IsSplit(next.Left, next.Right);
+            if (isSplit || !comparison.Matches(next.Left, next.Right, next.Field))
+                yield return new Mismatch(next.Left, next.Right, next.Field, isSplit);
         }
-
-        return null;
     }
-
-    private static string Describe(FieldInfo? field) => field is null ? "the value" : $"{field.DeclaringType!.Name}.{NameOf(field)}";
 
     // The field behind a property is named <Property>k__BackingField.
     public static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
@@ -166,6 +149,18 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
             for (var i = 0; i < items.Count; i++)
                 _pending.Push((items[i], others[partners?[i] ?? i], field));
         }
+    }
+
+    internal sealed record Mismatch(object? Part, object? Copy, FieldInfo? Field, bool IsSplit)
+    {
+        public string Member => IsSplit ? $"the identity of an object that {Name} shares with another reference" : Name;
+
+        /// <summary>Whether it is in a private field that can be filled later.</summary>
+        public bool MayBeCache => Field is { IsPublic: false }
+            && !Array.Exists(Field.DeclaringType!.GetProperties(), property => property.Name == NameOf(Field))
+            && !(Field.IsInitOnly && (Field.FieldType.IsValueType || Field.FieldType == typeof(string)));
+
+        private string Name => Field is null ? "the value" : $"{Field.DeclaringType!.Name}.{NameOf(Field)}";
     }
 
     private readonly record struct Visit(object Left, object Right)

@@ -1,5 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
@@ -18,22 +20,19 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     public static OperationChecks Of(ActorSystem system) => SystemExtension<OperationChecks>.Of(system, s => new(s));
 
     /// <summary>Like <see cref="FindLoss"/>, and returns the operation with the members that its readers must know.</summary>
-    public Operation Inspect(object operation, Operation written, out string? loss)
+    public Operation Inspect(object operation, Operation written, out Loss? loss)
     {
         loss = null;
         if (TryGet(() => Operations.Read(system, written)) is not { } readBack)
             return written; // a participant that cannot read it either votes no, and gives the reason
         var members = TryGet(() => new MemberUsage(readBack).ToHashes());
-        loss = RefusalOf(operation, readBack, () => FindRegenerated(written, readBack) ?? FindDropped(operation, readBack));
+        loss = LossOf(operation, readBack, () => FindRegenerated(written, readBack) ?? FindDropped(operation, readBack));
         return written with { Members = members };
     }
 
     /// <summary>Warns once for each type that differs after serialization.</summary>
     /// <returns>Why the value must be refused; null unless it has lost data or its meaning.</returns>
-    public string? FindLoss(object value, object? readBack) => RefusalOf(value, readBack, () => FindDropped(value, readBack));
-
-    /// <summary>Whether CommitAsync and TryChange also refuse this operation for a loss.</summary>
-    public bool IsStrictFor(object operation) => system.Serialization.FindSerializerFor(operation) is IStrictSerializer;
+    public string? FindLoss(object value, object? readBack) => LossOf(value, readBack, () => FindDropped(value, readBack))?.Reason;
 
     /// <returns>A description if this release has read only a part of what the sender has written; otherwise null.</returns>
     public string? FindUnknownMember(Operation written, object read)
@@ -41,7 +40,7 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
         if (!_refuses || !TryGet(() => IsPartlyRead(written, read)))
             return null;
         var problem = $"{read.GetType().Name} was written with a member that this release lacks. Complete the rollout. "
-            + $"If you have removed the member on purpose, {OptOut}.";
+            + "If you have removed the member on purpose, add [RetiredMembers(\"NameOfTheMember\")] to the type that had it.";
         ParticipantProblems.Of(system).Report(problem, degrades: false);
         return problem;
     }
@@ -57,33 +56,39 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     private string? FindRegenerated(Operation written, object readBack) =>
         ObjectComparison.FindDifference(readBack, Operations.Read(system, written), ObjectComparison.Scope.Operation);
 
-    private string? RefusalOf(object value, object? readBack, Func<string?> findLost)
+    private Loss? LossOf(object value, object? readBack, Func<string?> findLost)
     {
-        if (TryGet(() => ObjectComparison.FindDifference(value, readBack, ObjectComparison.Scope.Operation)) is not { } difference)
+        if (TryGet(() => ObjectComparison.FindMismatches(value, readBack).ToList()) is not [var first, ..] mismatches)
             return null;
         if (_warned.TryAdd(value.GetType(), true))
-            system.ConsensusLog().Warning("{0}", Operations.DescribeLoss(value, difference));
-        if (!_refuses)
+            system.ConsensusLog().Warning("{0}", Operations.DescribeLoss(value, first.Member));
+
+        // Raw JSON has all that was written, although it has another class.
+        mismatches.RemoveAll(mismatch => mismatch.Copy is JsonElement or JsonNode);
+        if (!_refuses || mismatches is [])
             return null;
-        var problem = TryGet(findLost) is { } member
-            ? $"{member} is lost. Use a public property with a setter, mark a cache with [NonSerialized]"
-            : TryGet(() => FindAltered(value, readBack, difference));
-        return problem is null ? null : $"{value.GetType().Name} does not survive serialization: {problem}, or {OptOut}.";
+        var strict = system.Serialization.FindSerializerFor(value) as IStrictSerializer;
+        var (lost, altered) = (TryGet(findLost), TryGet(() => FindAltered(value, readBack, mismatches, strict)));
+        var problem = lost is null ? altered : $"{lost} is lost. Use a public property with a setter, mark a cache with [NonSerialized]";
+        return problem is null ? null : new Loss($"{value.GetType().Name} does not survive serialization: {problem}, or {OptOut}.",
+            IsCertain: strict is not null && (altered is not null || !mismatches.TrueForAll(mismatch => mismatch.MayBeCache)));
     }
 
     /// <summary>Finds a change of meaning that leaves every member with a value.</summary>
-    private string? FindAltered(object value, object? readBack, string difference)
+    private string? FindAltered(object value, object? readBack, List<ObjectComparison.Mismatch> mismatches, IStrictSerializer? strict)
     {
         if (readBack is null || IsConverted(ManifestOf(value), readBack))
             return null;
-        var strict = system.Serialization.FindSerializerFor(value) as IStrictSerializer;
-        if (ObjectComparison.FindChangedClass(value, readBack, Matters) is { } change)
-            return $"{change}. Declare the exact type, register the subclass with the serializer (as with [JsonDerivedType])";
-        return strict?.WritesSame(value, readBack) == false
-            ? $"{difference} differs afterwards. Use a public property with a setter, replace a stack with a list"
-            : null;
+        if (mismatches.Find(m => m is { Part: { } part, Copy: { } copy } && part.GetType() != copy.GetType() && HasMeaningfulClass(part))
+            is { } changed)
+        {
+            return $"the {changed.Part!.GetType().Name} in {changed.Member} is read back as {changed.Copy!.GetType().Name}. Declare the "
+                + "exact type, register the subclass with the serializer (as with [JsonDerivedType])";
+        }
 
-        bool Matters(object part, object copy) => HasMeaningfulClass(part) || strict?.HasLostType(part, copy) == true;
+        return strict?.WritesSame(value, readBack) == false
+            ? $"{mismatches[0].Member} differs afterwards. Use a public property with a setter, replace a stack with a list"
+            : null;
     }
 
     private bool IsPartlyRead(Operation written, object read)
@@ -102,4 +107,7 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
 
     private string ManifestOf(object value) =>
         Akka.Serialization.Serialization.ManifestFor(system.Serialization.FindSerializerFor(value), value);
+
+    /// <summary>ExecuteAsync refuses each loss. CommitAsync and TryChange refuse only a certain one.</summary>
+    internal sealed record Loss(string Reason, bool IsCertain);
 }

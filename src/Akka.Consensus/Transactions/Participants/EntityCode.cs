@@ -55,6 +55,9 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     /// <summary>A recovery needs at most one copy for all its events: of the initial state, which other entities may share.</summary>
     public StateFold<TState>? Replay { get; set; }
 
+    /// <summary>A fold of the latest state that nothing has used yet. Any other fold ends it, because that may replace the state.</summary>
+    public StateFold<TState>? NextFold { get; set; }
+
     /// <summary>Null unless the recovery has read only a part of an operation, which another release has stored.</summary>
     public string? UnknownMember { get; private set; }
 
@@ -75,7 +78,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     {
         adapters.Check(operation);
         var written = wiring.OperationChecks.Inspect(operation, wiring.Write(operation), out var loss);
-        return (written, loss is not null && wiring.OperationChecks.IsStrictFor(operation) ? loss : null);
+        return (written, loss is { IsCertain: true } ? loss.Reason : null);
     }
 
     public IReadOnlyList<string> KeysOf(object operation) => [.. actor.KeysOf(operation)];
@@ -107,11 +110,15 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
         actor.IsInSnapshot ? state : AddToReplay(state, actor.ApplyFormerEvent, stored);
 
     /// <summary>Applies an event of the application as a replay will find it.</summary>
-    public TState ApplyEvent(TState state, object row) =>
-        Fold(state).Add(actor.ApplyFormerEvent, row is Tagged tagged ? tagged.Payload : row);
+    public TState ApplyEvent(TState state, object row, StateFold<TState>? prepared = null)
+    {
+        NextFold = null;
+        return (prepared ?? Fold(state)).Add(actor.ApplyFormerEvent, row is Tagged tagged ? tagged.Payload : row);
+    }
 
     public StateFold<TState> Fold(TState state)
     {
+        NextFold = null;
         var fold = new StateFold<TState>(state, actor.MayChangeStateInPlace) { OnChangeInPlace = () => ChangesInPlace = true };
         if (fold.Original?.Size > ManyElements)
             Warn($"copies more than {ManyElements} elements for each operation, because its state has mutable parts such as arrays.");
