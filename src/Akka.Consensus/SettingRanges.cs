@@ -44,9 +44,10 @@ internal static class SettingRanges
             : throw new ConsensusConfigurationException($"akka.consensus.{key} must be a size such as 64k, and at most 1g.");
     }
 
-    /// <summary>A single text counts as a list, because an environment variable has no other form.</summary>
-    public static IList<string> Texts(Config config, string key) =>
-        config.GetValue(key)?.IsString() == true ? [config.GetString(key)] : Read(key, () => config.GetStringList(key, []));
+    /// <summary>An environment variable is a single text. That counts both as one item, and as items between commas.</summary>
+    public static IList<string> Texts(Config config, string key) => config.GetValue(key)?.IsString() == true
+        ? [config.GetString(key), .. config.GetString(key).Split(',', StringSplitOptions.TrimEntries)]
+        : Read(key, () => config.GetStringList(key, []));
 
     public static T Read<T>(string key, Func<T> read)
     {

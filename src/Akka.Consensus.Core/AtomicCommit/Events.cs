@@ -109,6 +109,9 @@ internal sealed record BranchForgotten(TransactionId Id) : IEvent;
 [DataContract]
 internal sealed record ParticipantStarted : IEvent
 {
+    /// <summary>In an entity's first row: the application has discarded its events up to this number, so they are not lost.</summary>
+    public long DiscardedUpTo { get; init; }
+
     /// <summary>The barriers that this row raises.</summary>
     public IReadOnlyList<RequestBarrier> Barriers { get; init; } = [];
 

@@ -77,11 +77,19 @@ internal static class RequestMapping
     public static RequestBarrier FromProto(Proto.RequestBarrier barrier) =>
         new(FromProto(barrier.Key), barrier.Token, TimeSpan.FromTicks(barrier.AtTicks));
 
-    public static Proto.ParticipantStarted ToProto(ParticipantStarted fence) =>
-        new() { Barriers = { fence.Barriers.Select(ToProto) }, ClockStepTicks = fence.ClockStep.Ticks };
+    public static Proto.ParticipantStarted ToProto(ParticipantStarted fence) => new()
+    {
+        Barriers = { fence.Barriers.Select(ToProto) },
+        ClockStepTicks = fence.ClockStep.Ticks,
+        DiscardedUpTo = fence.DiscardedUpTo,
+    };
 
-    public static ParticipantStarted FromProto(Proto.ParticipantStarted fence) =>
-        new() { Barriers = fence.Barriers.Select(FromProto).ToArray(), ClockStep = TimeSpan.FromTicks(fence.ClockStepTicks) };
+    public static ParticipantStarted FromProto(Proto.ParticipantStarted fence) => new()
+    {
+        Barriers = fence.Barriers.Select(FromProto).ToArray(),
+        ClockStep = TimeSpan.FromTicks(fence.ClockStepTicks),
+        DiscardedUpTo = fence.DiscardedUpTo,
+    };
 
     public static Proto.GetReceipt ToProto(GetReceipt get) => new() { Query = ToProto(get.ToQuery()), Participant = get.Participant };
 

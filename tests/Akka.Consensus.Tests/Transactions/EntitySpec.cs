@@ -38,6 +38,14 @@ public abstract class EntitySpec(TransactionNode node) : IClassFixture<Transacti
         Actor = System.ActorOf(rules.PropsOf(Id), Id);
     }
 
+    private protected async Task RestartAsync<TActor>()
+        where TActor : ActorBase
+    {
+        if (Actor is not null)
+            await Node.CrashAsync(Actor);
+        Actor = System.ActorOf(Props.Create<TActor>(Id), Id);
+    }
+
     private protected Task<long> BalanceAsync() => Actor.Ask<long>("balance", Patience);
 
     private protected Task<string> ChangeAsync(long amount) => Actor.Ask<string>(new Move("change", amount), Patience);
@@ -62,21 +70,31 @@ public abstract class EntitySpec(TransactionNode node) : IClassFixture<Transacti
         var gate = System.ActorOf(Props.Create<Gate>(Id + key));
         var transaction = Node.Begin(new(), (Actor, new Move(key, amount)), (gate, "wait"));
         _ = transaction.CommitAsync(Patience);
-        await UntilAsync(() => Events() > 0);
+        await UntilAsync(() => FindRow(after: 0) is not null);
+        var voted = FindRow(after: 0);
         return vote =>
         {
             gate.Tell(vote);
-            return UntilAsync(() => Events() > 1);
+            return UntilAsync(() => FindRow(after: voted) is not null);
         };
 
-        long Events() => (long)Node.Execute(
-            $"SELECT count(*) FROM journal WHERE persistence_id = '{Id}' AND instr(message, CAST('{transaction.Id}' AS BLOB))")!;
+        long? FindRow(long? after) => Node.Execute($"SELECT min(sequence_number) FROM journal WHERE persistence_id = '{Id}' "
+            + $"AND sequence_number > {after} AND instr(message, CAST('{transaction.Id}' AS BLOB))") as long?;
     }
 
     private protected Changed Change(long amount) => new(Operations.Write(System, new Move("", amount)));
 
-    private protected void DeleteFirstEvent() =>
-        Node.Execute($"DELETE FROM journal WHERE persistence_id = '{Id}' AND sequence_number = 1");
+    private protected ParticipantCheckpoint CheckpointOf(object state) =>
+        new([], [], [], [], Operations.Write(System, state), IsVerified: true);
+
+    private protected void DeleteFirstEvent() => DeleteRows("= 1");
+
+    private protected void DeleteRows(string numbers) =>
+        Node.Execute($"DELETE FROM journal WHERE persistence_id = '{Id}' AND sequence_number {numbers}");
+
+    private protected async Task<SelectedSnapshot?> LoadSnapshotAsync() =>
+        (await Persistence.Persistence.Instance.Apply(System).SnapshotStoreFor("")
+            .Ask<LoadSnapshotResult>(new LoadSnapshot(Id, SnapshotSelectionCriteria.Latest, long.MaxValue), Patience)).Snapshot;
 
     private protected async Task StoreAsync(params object[] events)
     {

@@ -27,12 +27,12 @@ public sealed partial class EntityStateSpec
     }
 
     [Fact]
-    public async Task A_converted_actor_should_not_start_without_the_snapshot_that_replaces_its_first_events()
+    public async Task A_converted_actor_should_not_start_without_its_first_events_or_a_snapshot_store()
     {
         await StoreAsync(new PayIn("", 60), new PayIn("", 40));
         DeleteFirstEvent();
 
-        await StartAsync(Converted);
+        await RestartAsync<WithoutSnapshotStore>();
         await AssertStopsAsync("Set SnapshotPluginId");
 
         await StoreSnapshotAsync(1, new PayIn("", 60));
@@ -114,4 +114,11 @@ public sealed partial class EntityStateSpec
 
     private Core.IEvent Unverified(object state) => TransactionEventMapping.FromProto(
         new() { ParticipantCheckpoint = new() { State = TransactionMapping.ToProto(Operations.Write(System, state)) } });
+
+    /// <summary>As in an application that has only Akka's default store.</summary>
+    private sealed class WithoutSnapshotStore : ConvertedCounter
+    {
+        public WithoutSnapshotStore(string id)
+            : base(id) => SnapshotPluginId = SnapshotStores.None;
+    }
 }

@@ -17,6 +17,7 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     [InlineData("no conversion")]
     [InlineData("a former snapshot")]
     [InlineData("deleted events")]
+    [InlineData("an unreadable event")]
     public async Task A_stored_snapshot_of_the_application_should_lose_neither_a_vote_nor_an_id(string history)
     {
         var rules = history == "no conversion" ? Sum : Converted;
@@ -29,6 +30,8 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
         await decide(Vote.Yes);
         if (history == "deleted events")
             DeleteFirstEvent();
+        if (history == "an unreadable event")
+            Damage("= 1");
 
         await AssertHealthyAsync(rules, 142);
         await PayOnceAsync();
@@ -39,7 +42,7 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     public async Task A_stored_snapshot_of_the_application_should_give_way_to_an_earlier_checkpoint()
     {
         await StoreAsync(Change(40), Change(2));
-        await StoreSnapshotAsync(1, new ParticipantCheckpoint([], [], [], [], Operations.Write(System, 40L), IsVerified: true));
+        await StoreSnapshotAsync(1, CheckpointOf(40L));
         await StoreSnapshotAsync(2, "unknown");
         DeleteFirstEvent();
 
@@ -47,16 +50,60 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     }
 
     [Theory]
+    [InlineData("IN (1, 3, 4, 60)")]
+    [InlineData("% 2 = 0 AND sequence_number <= 80")]
+    [InlineData("<= 80")]
+    public async Task Unreadable_events_of_the_former_class_should_neither_prevent_a_start_nor_hide_an_open_vote(string numbers)
+    {
+        var rules = Converted with { Comparer = EqualityComparer<long>.Create((_, _) => false) };
+        await StoreAsync([.. Enumerable.Repeat(new PayIn("", 1), 80)]);
+        await StoreSnapshotAsync(80, new PayIn("", 80));
+        Damage(numbers);
+        await AssertHealthyAsync(Converted, 80);
+        await StartAsync(rules);
+        var decide = await PrepareAsync("a", 40);
+        await StoreSnapshotAsync(81, new PayIn("", 80));
+
+        await StartAsync(rules);
+        await decide(Vote.Yes);
+
+        await AssertHealthyAsync(Converted, 120);
+    }
+
+    [Fact]
+    public async Task A_snapshot_of_the_application_should_not_be_trusted_if_a_vote_precedes_an_unreadable_event()
+    {
+        await StoreAsync(new PayIn("", 1), Change(1), new PayIn("", 1));
+        await StoreSnapshotAsync(3, new PayIn("", 3));
+        Damage("IN (1, 3)");
+
+        await StartAsync(Converted);
+
+        await AssertStopsAsync("cannot recover");
+    }
+
+    [Fact]
+    public async Task A_checkpoint_before_deleted_events_should_give_way_to_the_snapshot_of_the_application()
+    {
+        await StoreAsync(Change(40), Change(2), Change(1));
+        await StoreSnapshotAsync(1, CheckpointOf(40L));
+        await StoreSnapshotAsync(3, new PayIn("", 43));
+        DeleteRows("<= 2");
+
+        await AssertHealthyAsync(Converted, 43);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_snapshot_or_deletion_by_the_application_should_be_followed_by_a_checkpoint(bool saves)
+    public async Task A_snapshot_or_deletion_through_the_base_class_should_be_followed_by_a_checkpoint(bool saves)
     {
         await StartAsync(Sum);
         await ChangeAsync(2);
         var decide = await PrepareAsync("a", 40);
         await BalanceAsync();
 
-        Run(saves ? (entity, _) => entity.SaveSnapshot("own") : (entity, _) => entity.DeleteMessages(entity.LastSequenceNr));
+        RunAsAkka(saves ? entity => entity.SaveSnapshot("own") : entity => entity.DeleteMessages(entity.LastSequenceNr));
 
         await UntilAsync(() => Checkpoints == 1);
         await StartAsync(Sum);
@@ -69,12 +116,12 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     {
         await StartAsync(Sum);
         await PayOnceAsync();
-        Run((entity, _) => entity.SaveSnapshot("own"));
+        RunAsAkka(entity => entity.SaveSnapshot("own"));
         await UntilAsync(() => Checkpoints == 1);
         await AssertHealthyAsync(Sum, 2);
         Node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}'");
 
-        Run((entity, _) => entity.DeleteSnapshots(new SnapshotSelectionCriteria(entity.LastSequenceNr)));
+        RunAsAkka(entity => entity.DeleteSnapshots(new SnapshotSelectionCriteria(entity.LastSequenceNr)));
 
         await UntilAsync(() => Checkpoints == 1);
     }
@@ -143,6 +190,11 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     }
 
     private void Run(Action<Entity<long>, IActorContext> habit) => Actor.Tell(habit);
+
+    private void RunAsAkka(Action<Eventsourced> habit) => Run((entity, _) => habit(entity));
+
+    private void Damage(string numbers) =>
+        Node.Execute($"UPDATE journal SET message = x'7bff' WHERE persistence_id = '{Id}' AND sequence_number {numbers}");
 
     private async Task PayOnceAsync()
     {

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
-using Akka.Persistence;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
@@ -27,10 +26,22 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await StartAsync(Earlier);
         await ChangeRepeatedlyAsync(25);
 
-        Assert.Matches("Credit was written with a member that this release lacks", Problem);
+        Assert.Matches("Credit was written with a member that this release lacks.*RetiredMembers", Problem);
         Assert.Equal((10, 35), (NewestSnapshot, Node.CountEvents(Id)));
         RenameInSnapshots(nameof(Credit), nameof(Points));
         await AssertHealthyAsync(Later, 35);
+    }
+
+    [Fact]
+    public async Task A_state_that_names_its_retired_member_should_get_snapshots()
+    {
+        await StartAsync(Later);
+        await FillSnapshotAsync();
+        RenameInSnapshots(nameof(Points), nameof(Wallet));
+
+        await AssertHealthyAsync(new Rules<Wallet>(new(0), (state, move) => new(state.Amount + move.Amount), state => state.Amount), 0);
+
+        await FillSnapshotAsync();
     }
 
     [Fact]
@@ -172,11 +183,11 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await UntilAsync(async () => await Actor.Ask<string>("others", Patience) == "saved");
         await RestartAsync<ConvertedCounter>();
         await Actor.Ask<long>("next", Patience);
-        Assert.IsType<PayIn>(await LoadSnapshotAsync());
+        Assert.IsType<PayIn>((await LoadSnapshotAsync())?.Snapshot);
 
         await (await PrepareAsync("a", 1))(Vote.Yes);
         await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Actor.Ask<long>("next", Patience)));
-        await UntilAsync(async () => await LoadSnapshotAsync() is ParticipantCheckpoint);
+        await UntilAsync(async () => (await LoadSnapshotAsync())?.Snapshot is ParticipantCheckpoint);
     }
 
     [Fact]
@@ -206,19 +217,6 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         return new(state.All.Add(order), order);
     }, state => state.All.Sum(order => order.Amounts.Sum()));
 
-    private ParticipantCheckpoint CheckpointOf(object state) => new([], [], [], [], Operations.Write(System, state), IsVerified: true);
-
-    private async Task<object> LoadSnapshotAsync() => (await Persistence.Persistence.Instance.Apply(System).SnapshotStoreFor("")
-        .Ask<LoadSnapshotResult>(new LoadSnapshot(Id, SnapshotSelectionCriteria.Latest, long.MaxValue), Patience)).Snapshot.Snapshot;
-
-    private async Task RestartAsync<TActor>()
-        where TActor : ActorBase
-    {
-        if (Actor is not null)
-            await Node.CrashAsync(Actor);
-        Actor = System.ActorOf(Props.Create<TActor>(Id), Id);
-    }
-
     private async Task ChangeRepeatedlyAsync(int count)
     {
         for (var i = 0; i < count; i++)
@@ -237,6 +235,9 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         Node.Execute($"UPDATE snapshot SET snapshot = CAST(replace(snapshot, '{from}', '{to}') AS BLOB) WHERE persistence_id = '{Id}'");
 
     private sealed record Credit(long Amount);
+
+    [RetiredMembers("Bonus")]
+    private sealed record Wallet(long Amount);
 
     private sealed record Points(long Amount, long Bonus);
 

@@ -31,7 +31,7 @@ public sealed class TransactionNode : TestBed
         // The port is the same in each incarnation, because a participant is identified by its address.
         var config = ConfigurationFactory.ParseString(Hocon).WithFallback(BaseConfig(Silent + $$"""
             akka {
-              loglevel = ERROR
+              loglevel = WARNING
               remote.dot-netty.tcp.port = {{FirstPort}}
               cluster.roles = ["consensus", "consensus-node.node-1"]
               consensus {

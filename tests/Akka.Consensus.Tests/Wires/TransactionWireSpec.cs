@@ -131,6 +131,7 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         new BranchForgotten(Id),
         new Changed(Operation),
         new ParticipantStarted(),
+        new ParticipantStarted { DiscardedUpTo = 3 },
         new ParticipantStarted { Barriers = [new(Tag.Key, 9, Receipt.At)], ClockStep = TimeSpan.FromHours(1) },
         new ParticipantCheckpoint([], [], [], []) { Barriers = [new(Tag.Key, 9, Receipt.At)] },
         new ParticipantCheckpoint(

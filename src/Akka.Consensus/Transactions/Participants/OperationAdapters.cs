@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
@@ -39,17 +40,15 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
     {
         var adapted = AdapterOf(row).ToJournal(row);
         var payload = adapted is Tagged tagged ? tagged.Payload : adapted;
-        var serializer = system.Serialization.FindSerializerFor(payload, _journalSerializer ??= FindJournalSerializer());
+        _journalSerializer ??= system.Settings.Config.GetString($"{JournalOf(actor, system.Settings.Config)}.serializer") ?? "";
+        var serializer = system.Serialization.FindSerializerFor(payload, _journalSerializer);
         Akka.Serialization.Serialization.WithTransport(system, () => serializer.ToBinary(payload));
         return adapted is Tagged;
     }
 
-    private string FindJournalSerializer()
-    {
-        var config = system.Settings.Config;
-        var plugin = actor.JournalPluginId is [_, ..] own ? own : config.GetString("akka.persistence.journal.plugin");
-        return config.GetString($"{plugin}.serializer") ?? "";
-    }
+    /// <summary>The path of an actor's journal in the configuration.</summary>
+    public static string JournalOf(IPersistentIdentity actor, Config config) =>
+        actor.JournalPluginId is [_, ..] own ? own : config.GetString("akka.persistence.journal.plugin");
 
     private IEventAdapter AdapterOf(object value) => (_adapters ??= persistence.AdaptersFor(actor.JournalPluginId)).Get(value.GetType());
 

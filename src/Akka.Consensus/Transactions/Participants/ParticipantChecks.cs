@@ -33,7 +33,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
     public bool CheckJournal(bool hasGaps)
     {
         var config = context.System.Settings.Config;
-        var plugin = actor.JournalPluginId is [_, ..] own ? own : config.GetString("akka.persistence.journal.plugin");
+        var plugin = OperationAdapters.JournalOf(actor, config);
         var type = config.GetString($"{plugin}.class", "");
         if (type.Contains("MemoryJournal", StringComparison.Ordinal))
         {

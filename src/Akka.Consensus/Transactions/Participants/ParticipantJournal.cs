@@ -25,7 +25,10 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// <summary>Writes an event of the role, or a change.</summary>
     public void Store(object row, Action? done)
     {
+        var first = recovery.FirstRow;
         recovery.Stored(isOfCommand: false);
+        if (first is not null)
+            Store(first, done: null);
         var written = Begin(row, done);
         actor.PersistAsync(row, _ => written());
     }

@@ -15,6 +15,9 @@ internal sealed class JournalLease
     // An idle instance can miss two reads.
     private const int ReadsPerLease = 4;
 
+    // An event adapter may drop a successor's first rows.
+    private const int RowsPerRead = 1000;
+
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _self;
     private readonly Eventsourced _actor;
@@ -113,7 +116,7 @@ internal sealed class JournalLease
 
     private async Task ReadAsync(string plugin, string persistenceId, long next, Moment begun)
     {
-        var reading = JournalRangeActor.ReadAsync(_system, plugin, persistenceId, next, next);
+        var reading = JournalRangeActor.ReadAsync(_system, plugin, persistenceId, next, next + RowsPerRead);
         await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the next read is the retry
         if (reading.IsCompletedSuccessfully && await reading.ConfigureAwait(false) is [])
             _self.Tell(new Signal(this, begun), ActorRefs.NoSender);

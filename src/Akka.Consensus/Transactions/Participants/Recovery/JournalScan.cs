@@ -6,8 +6,8 @@ using Akka.Persistence;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>
-/// Reads the events before a snapshot, while Akka's recovery still waits for that snapshot. Akka's own replay would fail if one of them
-/// is no longer readable.
+/// Reads events while Akka's recovery waits for a message that is held back. Akka's own replay would fail if one of them is no longer
+/// readable.
 /// </summary>
 internal sealed class JournalScan(IActorContext context, Eventsourced actor)
 {
@@ -17,13 +17,15 @@ internal sealed class JournalScan(IActorContext context, Eventsourced actor)
 
     public bool IsRunning => _reader is not null;
 
-    /// <param name="upTo">The snapshot's sequence number.</param>
+    /// <param name="range">The sequence numbers, and the most rows to read.</param>
     /// <param name="add">Takes each event.</param>
     /// <param name="end">Takes the reason why an event is unreadable, if any, and returns the next message for Akka, if any.</param>
-    public void Begin(long upTo, Action<IPersistentRepresentation> add, Func<Exception?, object?> end)
+    /// <returns>Null, which tells Akka nothing until the scan has ended.</returns>
+    public object? Begin((long From, long UpTo, long Rows) range, Action<IPersistentRepresentation> add, Func<Exception?, object?> end)
     {
         _reader = (add, end);
-        actor.Journal.Tell(new ReplayMessages(1, upTo, long.MaxValue, actor.PersistenceId, context.Self), context.Self);
+        actor.Journal.Tell(new ReplayMessages(range.From, range.UpTo, range.Rows, actor.PersistenceId, context.Self), context.Self);
+        return null;
     }
 
     /// <returns>The message for Akka's recovery; null for none.</returns>
@@ -36,17 +38,17 @@ internal sealed class JournalScan(IActorContext context, Eventsourced actor)
                 _hasAdvanced = true;
                 add(replayed.Persistent);
                 return null;
-            case RecoveryTick when _hasAdvanced: // Akka's timeout for the snapshot
+            case RecoveryTick tick when _hasAdvanced: // Akka repeats its timeout for events, but not that for the snapshot
                 _hasAdvanced = false;
-                _timeout = context.System.Scheduler
-                    .ScheduleTellOnceCancelable(JournalRangeActor.Timeout, context.Self, message, context.Self);
+                _timeout = !tick.Snapshot ? _timeout
+                    : context.System.Scheduler.ScheduleTellOnceCancelable(JournalRangeActor.Timeout, context.Self, tick, context.Self);
                 return null;
-            case ReplayMessagesFailure failure when IsOutage(failure.Cause): // the next start may be able to check the snapshot
-                return new LoadSnapshotFailed(failure.Cause);
             case RecoverySuccess or ReplayMessagesFailure:
-                _timeout?.Cancel();
-                _reader = null;
-                return end((message as ReplayMessagesFailure)?.Cause);
+                (_reader, _hasAdvanced) = (null, true);
+                var next = end((message as ReplayMessagesFailure)?.Cause);
+                if (!IsRunning)
+                    _timeout?.Cancel();
+                return next;
             default:
                 return message;
         }

@@ -4,6 +4,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
 
@@ -21,9 +22,11 @@ internal sealed class ParticipantRecovery
     private readonly VoteOwners _owners;
     private readonly ConsensusSettings _settings;
     private readonly ReplayCheck _replay;
+    private readonly JournalScan _scan;
     private readonly SnapshotSearch _search;
     private RecoveryResult _result = RecoveryResult.KeepsEvents;
     private bool _hasFormerHistory;
+    private bool _hasAllRows;
     private long _rowsRead;
 
     public ParticipantRecovery(IActorContext context, Eventsourced actor, ParticipantRole role, VoteOwners owners,
@@ -31,7 +34,8 @@ internal sealed class ParticipantRecovery
     {
         (_system, _actor, _role, _owners, _settings) = (context.System, actor, role, owners, settings);
         _replay = new ReplayCheck(role);
-        _search = new SnapshotSearch(actor, new JournalScan(context, actor), () => Entity?.AppliesFormerEvents != false);
+        _scan = new JournalScan(context, actor);
+        _search = new SnapshotSearch(actor, _scan, () => Entity?.AppliesFormerEvents != false);
     }
 
     /// <summary>A subclass sets it in its constructor; null if the journal has only votes.</summary>
@@ -45,6 +49,17 @@ internal sealed class ParticipantRecovery
     /// <summary>What the state lacks that a repair can bring back; null if nothing.</summary>
     public string? UnreadData => _result.MayTakeSnapshots ? null : _result.Problem;
 
+    /// <summary>Why the application may not delete events that a checkpoint replaces; null if it may.</summary>
+    public string? NeedForEvents => _role.StableName is not null
+        ? "The events of a sharded entity or a singleton keep its former instances from voting. Remove the call of DeleteMessages, and set "
+            + "akka.consensus.transactions.prune-events-after."
+        : _result.Problem ?? SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId);
+
+    /// <summary>The row that must precede the participant's first own row; null if none is needed.</summary>
+    public ParticipantStarted? FirstRow => !HasTransactions && _result.Problem is null && _replay.FirstGap is { } gap
+        ? new ParticipantStarted { DiscardedUpTo = gap.Last }
+        : null;
+
     /// <summary>Whether the stores have anything that only a participant can read.</summary>
     public bool HasTransactions { get => field || _replay.HasOwnHistory; private set; }
 
@@ -52,7 +67,8 @@ internal sealed class ParticipantRecovery
     public bool HasCommands { get; private set; }
 
     /// <summary>Whether all history is the application's. Its former class may run again, and cannot read a checkpoint.</summary>
-    public bool IsConverting => (_hasFormerHistory || HasCommands) && !HasTransactions && Entity?.SupportsFormerClass == true;
+    public bool IsConverting =>
+        !HasTransactions && Entity?.SupportsFormerClass == true && (_hasFormerHistory || Entity.AppliesFormerEvents);
 
     /// <summary>Whether fewer events were replayed than the journal has numbers. The cause may be harmless.</summary>
     public bool HasSkippedNumbers => _replay.Count < _actor.LastSequenceNr;
@@ -73,7 +89,8 @@ internal sealed class ParticipantRecovery
     {
         if (message is ReplayedMessage)
             _rowsRead++;
-        return (Entity is null ? message : Entity.Intercept(message)) is { } audited ? _search.Intercept(audited) : null;
+        var audited = Entity is null ? message : Entity.Intercept(message);
+        return audited is RecoverySuccess end && !_scan.IsRunning ? CountRows(end) : audited is null ? null : _search.Intercept(audited);
     }
 
     public void Restore(SnapshotOffer offer)
@@ -142,12 +159,41 @@ internal sealed class ParticipantRecovery
         _role.Recover(stored);
     }
 
+    /// <summary>
+    /// An event that an adapter drops looks like a gap. But the journal counts rows, not events. So a read that may return one row fewer
+    /// than there are numbers reaches the last event only if a row is missing.
+    /// </summary>
+    private object? CountRows(RecoverySuccess end)
+    {
+        var last = _actor.LastSequenceNr;
+        _replay.Reach(Math.Max(last, end.HighestSequenceNr));
+        if ((FindLostBeginning() is null ? _replay.LaterGap : _replay.FirstGap) is not { First: var first } || !HasReadAdapters())
+            return end;
+
+        // Only the highest number vouches for the rows after the last event. The next event makes them countable.
+        _hasAllRows = first <= last || HasTransactions;
+        return first > last ? end : _scan.Begin((first, last, last - first), read => _hasAllRows &= read.SequenceNr < last,
+            failure => failure is null ? end : new ReplayMessagesFailure(failure));
+    }
+
+    private bool HasReadAdapters()
+    {
+        var config = _system.Settings.Config;
+        return config.GetConfig($"{OperationAdapters.JournalOf(_actor, config)}.event-adapters")?.AsEnumerable()
+            .Any(adapter => Type.GetType(adapter.Value.GetString())?.IsAssignableTo(typeof(IReadEventAdapter)) == true) == true;
+    }
+
     private RecoveryResult JudgeLoss()
     {
-        var lacksState = Entity is not null && _replay.LacksBeginning;
-        var loss = lacksState ? "Its first events were deleted, and no snapshot replaces them." : _replay.Loss ?? FindPrunedEvents();
+        var laterGap = _replay.LaterGap is var (first, last) ? $"Its journal lacks the events {first} to {last}." : null;
+        var loss = (_hasAllRows ? null : FindLostBeginning() ?? laterGap)
+            ?? (_replay.LostVote is { } id ? $"Its journal has the commit of transaction {id}, but not the vote with the operation." : null);
         if (loss is null)
+        {
+            if (_replay.LacksBeginning && !_hasAllRows && Entity is not null)
+                Warn($"{_actor.GetType().Name} starts without events that were deleted. If a snapshot has them, correct SnapshotPluginId.");
             return RecoveryResult.Sound;
+        }
 
         // Any other participant votes on the data of its resource, which has lost nothing.
         if (Entity is null || IsLossAccepted)
@@ -158,16 +204,33 @@ internal sealed class ParticipantRecovery
 
         var problem = $"{loss} It accepts no transaction or change. Set SnapshotPluginId to the store that has its latest snapshot, or "
             + $"restore that or the events from a backup, and restart it. To continue without them, add its persistence id to {AcceptKey}.";
-        return lacksState && !HasTransactions ? RecoveryResult.Unusable(problem) : RecoveryResult.Incomplete(problem);
+        return _replay.LacksBeginning && !HasTransactions ? RecoveryResult.Unusable(problem) : RecoveryResult.Incomplete(problem);
     }
 
-    /// <summary>A former class may skip a few numbers after its snapshot. A participant that has pruned there had a later one.</summary>
-    private string? FindPrunedEvents()
+    /// <summary>
+    /// A former class may skip a few numbers after its snapshot, or empty itself by deleting its events and snapshots. But if a participant
+    /// has pruned there, it had a later snapshot.
+    /// </summary>
+    private string? FindLostBeginning()
     {
+        if (Entity is not null && _replay.LacksBeginning)
+            return IsDiscarded() ? null : "Its first events were deleted, and no snapshot replaces them.";
+        var skipped = _replay.FirstGap is var (first, last) ? last - first + 1 : 0;
         var mayHavePruned = _search.FoundNoEvents && SnapshotStores.IsChosen(_system.Settings.Config);
-        return mayHavePruned && _replay.FirstGap >= (HasTransactions ? 1 : _settings.ParticipantSnapshotInterval)
-            ? $"Its journal lacks the {_replay.FirstGap} events after the snapshot of its former class."
+        return mayHavePruned && skipped >= (HasTransactions ? 1 : _settings.ParticipantSnapshotInterval)
+            ? $"Its journal lacks the {skipped} events after the snapshot of its former class."
             : null;
+    }
+
+    /// <summary>
+    /// A participant's own deletions leave a row of its own, or the events of a whole snapshot interval. An actor without a snapshot store
+    /// has not looked into Akka's default store, where its former class may have a snapshot.
+    /// </summary>
+    private bool IsDiscarded()
+    {
+        var prunes = !Entity!.KeepsEvents && (_role.StableName is null || _settings.PruneEventsAfter is not null);
+        return Entity.AppliesFormerEvents && !HasTransactions && _actor.SnapshotPluginId != SnapshotStores.None
+            && !(prunes && _replay.Count >= _settings.ParticipantSnapshotInterval);
     }
 
     private RecoveryResult JudgeSetup()

@@ -11,6 +11,10 @@ internal sealed class ReplayCheck(ParticipantRole role)
     private long _reached;
     private bool _hasSnapshot;
 
+    // The numbers that the replay has skipped at its beginning; null until that is known.
+    private (long First, long Last)? _beginning;
+    private long _discarded;
+
     /// <summary>The events that were replayed, or that the snapshot replaces.</summary>
     public long Count { get; private set; }
 
@@ -18,13 +22,17 @@ internal sealed class ReplayCheck(ParticipantRole role)
     public bool HasOwnHistory { get; private set; }
 
     /// <summary>Whether the first events are missing, and no snapshot replaces them.</summary>
-    public bool LacksBeginning => !_hasSnapshot && FirstGap > 0;
+    public bool LacksBeginning => !_hasSnapshot && FirstGap is not null;
 
-    /// <summary>How many numbers the replay has skipped at its beginning; null until that is known.</summary>
-    public long? FirstGap { get; private set; }
+    /// <summary>The numbers that the replay has skipped at its beginning, unless a former class is known to have discarded them.</summary>
+    public (long First, long Last)? FirstGap =>
+        _beginning is var (first, last) && last >= first && last > _discarded ? (Math.Max(first, _discarded + 1), last) : null;
 
-    /// <summary>The first sign of later events that are missing; null if there is none.</summary>
-    public string? Loss { get; private set; }
+    /// <summary>The first numbers that the replay has skipped after a participant's event or snapshot.</summary>
+    public (long First, long Last)? LaterGap { get; private set; }
+
+    /// <summary>The first commit that was replayed without its vote; null if there is none.</summary>
+    public TransactionId? LostVote { get; private set; }
 
     /// <summary>The first sign of two writers; null if there is none.</summary>
     public string? Duplicate { get; private set; }
@@ -41,7 +49,8 @@ internal sealed class ReplayCheck(ParticipantRole role)
         if (stored is IEvent && sequenceNr == _reached)
             Duplicate ??= $"Its journal has two events with the number {sequenceNr}, so two instances have written to it. {FencingRemedy}";
         if (stored is BranchDecided { Decision: Decision.Commit } commit && !isInSnapshot && role.Find(commit.Id) is null)
-            Loss ??= $"Its journal has the commit of transaction {commit.Id}, but not the vote with the operation.";
+            LostVote ??= commit.Id;
+        _discarded = Math.Max(_discarded, (stored as ParticipantStarted)?.DiscardedUpTo ?? 0);
         HasOwnHistory |= stored is IEvent;
         _reached = sequenceNr;
         Count++;
@@ -50,8 +59,8 @@ internal sealed class ReplayCheck(ParticipantRole role)
     /// <summary>All events up to this number should have been replayed. Those of a former actor may have harmless gaps.</summary>
     public void Reach(long sequenceNr)
     {
-        FirstGap ??= sequenceNr - _reached;
+        _beginning ??= (_reached + 1, sequenceNr);
         if (HasOwnHistory && sequenceNr > _reached)
-            Loss ??= $"Its journal lacks the events {_reached + 1} to {sequenceNr}, or an event adapter drops them.";
+            LaterGap ??= (_reached + 1, sequenceNr);
     }
 }

@@ -71,11 +71,12 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
     /// <summary>Whether a snapshot is due. If so, it counts as in progress from now on.</summary>
     /// <param name="receipts">Each snapshot has them all, so with many of them snapshots are less frequent.</param>
     /// <param name="outcomes">If most outcomes and receipts have expired, a smaller snapshot is due, for a faster start.</param>
-    public bool TryBegin(int receipts = 0, int outcomes = 0)
+    /// <param name="isRequested">Whether the application waits for a snapshot.</param>
+    public bool TryBegin(int receipts = 0, int outcomes = 0, bool isRequested = false)
     {
         var hasShrunk = _hasLaterEvent && _entries >= (2 * (receipts + outcomes)) + MinSaving;
         var isDue = _isDemanded || hasShrunk || (_events >= interval && _events >= receipts / 4);
-        if (_isUnderWay || interval is null || !isDue)
+        if (_isUnderWay || !(isRequested || (isDue && interval is not null)))
             return false;
         (_isUnderWay, _isDemanded, _events) = (true, false, 0);
         (_entries, _hasLaterEvent) = (receipts + outcomes, false);
@@ -90,7 +91,8 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
         Pruning?.Saved();
         if (before == 0 || before == Durable)
             return;
-        _sweeper.SweepUpTo(Math.Min(before, Pruning?.Limit ?? before));
+        if (Durable - interval is { } spared) // so a recovery can tell lost snapshots from an actor that has emptied itself
+            _sweeper.SweepUpTo(Math.Min(spared, Math.Min(before, Pruning?.Limit ?? before)));
         deleteSnapshots(new SnapshotSelectionCriteria(before - 1));
     }
 

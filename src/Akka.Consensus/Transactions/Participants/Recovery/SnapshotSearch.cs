@@ -9,22 +9,30 @@ namespace Akka.Consensus.Transactions;
 /// replace a participant's events. The recovery begins at an earlier snapshot, or at the first event. If events are missing for that, it
 /// takes the state from the newest snapshot, and the votes and ids from the events that remain.
 /// </summary>
+/// <remarks>
+/// An old event may be unreadable, which ends a scan. The search then reads backwards from the snapshot, around each such row. It stops at
+/// the last row that it may skip, because each failure is slow and logs an error. An earlier vote would be followed by all those events of
+/// a former release, and commands wait for decisions. So that vote is decided, and the snapshot has its effect.
+/// </remarks>
 /// <param name="actor">The participant.</param>
 /// <param name="scan">Reads its events.</param>
 /// <param name="appliesFormerEvents">Whether the events of a former actor can stand in for its snapshot.</param>
 internal sealed class SnapshotSearch(Eventsourced actor, JournalScan scan, Func<bool> appliesFormerEvents)
 {
+    private const int MaxUnreadable = 32;
+
     private LoadSnapshotResult? _newest;
     private long? _firstOwn;
     private long _lastFormer;
     private long _lastMissing;
     private long _reached;
+    private int _unreadable;
 
     /// <summary>Whether the newest snapshot is the application's.</summary>
     public bool HasRun { get; private set; }
 
     /// <summary>Whether the journal has no event before that snapshot.</summary>
-    public bool FoundNoEvents { get; private set; }
+    public bool FoundNoEvents => HasRun && _lastMissing > 0 && _lastFormer == 0 && _firstOwn is null && _unreadable == 0;
 
     /// <summary>The events up to this number are replayed although the state already has their effects.</summary>
     public long AppliedUpTo { get; private set; }
@@ -47,25 +55,43 @@ internal sealed class SnapshotSearch(Eventsourced actor, JournalScan scan, Func<
         if (message is not LoadSnapshotResult { Snapshot: { Snapshot: not ParticipantCheckpoint, Metadata.SequenceNr: var number } } newest)
             return message;
         (_newest, HasRun) = (newest, true);
-        scan.Begin(number, Add, unreadable =>
+        return Scan(upTo: number, size: number);
+    }
+
+    private object? Scan(long upTo, long size)
+    {
+        var from = Math.Max(1, upTo - size + 1);
+        _reached = from - 1;
+        return scan.Begin((from, upTo, long.MaxValue), Add, failure =>
         {
-            FoundNoEvents = unreadable is null && _reached == 0 && number > 0;
-            if (_reached < number)
-                _lastMissing = number;
-            return unreadable is null && _firstOwn is not null ? Consider(newest) : End(newest);
+            // A range without rows follows each unreadable row. If that fails too, the cause was the journal, whatever its exception.
+            if (failure is not null && (size == 0 || JournalScan.IsOutage(failure)))
+                return new LoadSnapshotFailed(failure);
+            if (failure is not null && from < upTo)
+                return Scan(upTo, (upTo - from + 1) / 2);
+            if (_reached < upTo)
+                _lastMissing = Math.Max(_lastMissing, upTo);
+            if (failure is not null)
+            {
+                _unreadable++;
+                return Scan(upTo - 1, size: 0);
+            }
+
+            return from > 1 && _unreadable < MaxUnreadable ? Scan(from - 1, Math.Max(1, 2 * size))
+                : _firstOwn is null ? End(_newest!)
+                : Consider(_newest!);
         });
-        return null;
     }
 
     private void Add(IPersistentRepresentation stored)
     {
         if (stored.SequenceNr > _reached + 1)
-            _lastMissing = stored.SequenceNr - 1;
+            _lastMissing = Math.Max(_lastMissing, stored.SequenceNr - 1);
         _reached = stored.SequenceNr;
         if (stored.Payload is IEvent)
-            _firstOwn ??= _reached;
-        else if (_firstOwn is null)
-            _lastFormer = _reached;
+            _firstOwn = Math.Min(_firstOwn ?? _reached, _reached);
+        else if (_firstOwn is null || _reached < _firstOwn)
+            _lastFormer = Math.Max(_lastFormer, _reached);
     }
 
     private LoadSnapshotResult? Consider(LoadSnapshotResult loaded)

@@ -30,12 +30,11 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         var events = new SnapshotAudit(operation => fold.Add(actor.Apply, wiring.Read(operation)),
             former => fold.Add(actor.ApplyFormerEvent, former));
         _audit = (events, fold);
-        scan.Begin(old.Snapshot.Metadata.SequenceNr, events.Add, unreadable =>
+        return scan.Begin((1, old.Snapshot.Metadata.SequenceNr, long.MaxValue), events.Add, failure =>
         {
-            events.Failure ??= unreadable;
-            return old;
+            events.Failure ??= failure;
+            return JournalScan.IsOutage(failure) ? new LoadSnapshotFailed(failure) : old; // the next start may be able to check it
         });
-        return null;
     }
 
     /// <exception cref="InvalidOperationException">The state does not survive serialization.</exception>
