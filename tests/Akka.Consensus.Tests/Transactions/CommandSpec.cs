@@ -85,6 +85,36 @@ public sealed class CommandSpec : EntitySpec
     }
 
     [Fact]
+    public async Task A_handler_that_throws_after_its_wait_should_fail_for_its_sender()
+    {
+        var decide = await PrepareAsync("a", 100);
+        var failing = RunAsync((counter, _) => counter.Command(_ => throw new ArgumentException("It is not allowed.")));
+
+        await decide(Vote.Yes);
+
+        Assert.Equal("It is not allowed.", (await Assert.ThrowsAsync<InvalidOperationException>(() => failing)).Message);
+        Assert.Equal(101, await NextAsync());
+    }
+
+    [Fact]
+    public async Task A_waiting_command_should_not_run_after_a_restart()
+    {
+        var (decide, hasRun) = (await PrepareAsync("a", 100), false);
+        var refusal = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = RunAsync((counter, _) =>
+        {
+            counter.Command(_ => throw new ArgumentException("It restarts the actor."));
+            counter.Command(_ => hasRun = true, reason => refusal.TrySetResult(reason));
+        });
+        var balance = BalanceAsync();
+
+        await decide(Vote.Yes);
+
+        Assert.Equal((100, false), (await balance, hasRun));
+        Assert.Matches("Send it again", await refusal.Task.WaitAsync(Patience));
+    }
+
+    [Fact]
     public async Task A_waiting_command_should_still_cancel_a_timer_and_leave_the_stash_alone()
     {
         var deliveries = 0;

@@ -63,6 +63,29 @@ public sealed class EntitySettingsSpec(EntitySettingsSpec.Configured configured)
         Assert.Equal(111, await counter.Ask<long>("next", Patience));
     }
 
+    [Theory]
+    [InlineData("timer")]
+    [InlineData("hook")]
+    public async Task A_command_without_a_sender_should_outlast_the_timeout(string origin)
+    {
+        var hasExpired = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var counter = Node.System.ActorOf(Props.Create<Expiring>(origin, hasExpired));
+        var gate = Node.System.ActorOf(Props.Create<Gate>(origin));
+        var stuck = Node.CommitAsync((counter, new Move("a", 100)), (gate, "wait"));
+        await UntilAsync(() => Node.CountEvents(origin) > 0);
+
+        if (origin == "timer")
+            counter.Tell(new Action<ConvertedCounter, IActorContext>((it, _) => it.Timers.StartSingleTimer(1, "expire", TimeSpan.Zero)));
+        else
+            await Node.Begin(new(), (counter, new Move("b", 0))).ExecuteAsync(Patience);
+        await hasExpired.Task.WaitAsync(Patience);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => counter.Ask<long>("next", Patience));
+        gate.Tell(Vote.No);
+        await stuck;
+
+        await UntilAsync(async () => await counter.Ask<long>("balance", Patience) == 1);
+    }
+
     public sealed class Configured : IAsyncLifetime
     {
         private readonly DirectoryInfo _snapshots = Directory.CreateTempSubdirectory("akka-consensus-");
@@ -70,7 +93,7 @@ public sealed class EntitySettingsSpec(EntitySettingsSpec.Configured configured)
         public Configured() => Node = new()
         {
             Hocon = $$"""
-                akka.consensus.transactions { accept-missing-events = [accepted], command-timeout = 100ms }
+                akka.consensus.transactions { accept-missing-events = "other, accepted", command-timeout = 100ms }
                 akka.persistence.snapshot-store { local.dir = {{Quoted(_snapshots.FullName)}}, sql.snapshot-is-optional = true }
                 """,
         };
@@ -83,6 +106,18 @@ public sealed class EntitySettingsSpec(EntitySettingsSpec.Configured configured)
         {
             await Node.DisposeAsync();
             _snapshots.Delete(recursive: true);
+        }
+    }
+
+    private sealed class Expiring(string id, TaskCompletionSource hasExpired) : ConvertedCounter(id)
+    {
+        protected override void OnCommitted(CommittedOperation committed) => OnMessage("expire");
+
+        protected override void OnMessage(object message)
+        {
+            base.OnMessage(message is "expire" ? "next" : message);
+            if (message is "expire")
+                hasExpired.SetResult();
         }
     }
 

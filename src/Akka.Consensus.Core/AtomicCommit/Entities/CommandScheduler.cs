@@ -24,11 +24,14 @@ internal class CommandScheduler<TState>(ParticipantRole role, EntityCore<TState>
     /// <summary>Whether a command may run now. If not, it waits unless it gets a <see cref="FindRefusal"/>.</summary>
     public bool MayRun => !IsWaiting && IsFree && entity.Objection is null;
 
+    /// <summary>Whether commands have waited in vain for a transaction that is still undecided.</summary>
+    public bool IsOverdue => _overdue is { } id && id == entity.OldestUndecided;
+
     protected virtual bool IsFree => entity.OldestUndecided is null && !entity.IsWriting;
 
     /// <summary>Why a command must neither run nor wait; null if it may.</summary>
-    public string? FindRefusal() => entity.Objection ?? (_overdue is { } id && id == entity.OldestUndecided
-        ? $"Transaction {id} has been undecided for longer than akka.consensus.transactions.command-timeout. Try again later. "
+    public string? FindRefusal() => entity.Objection ?? (IsOverdue
+        ? $"Transaction {_overdue} has been undecided for longer than akka.consensus.transactions.command-timeout. Try again later. "
             + "'akka-consensus transactions' shows what it waits for."
         : null);
 

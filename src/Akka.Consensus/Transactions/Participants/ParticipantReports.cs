@@ -21,6 +21,8 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
 
     public bool HasFailed { get; private set; }
 
+    public bool IsInHook { get; private set; }
+
     private string Id => actor.PersistenceId;
 
     private string JournalId => actor.JournalPluginId ?? "";
@@ -67,12 +69,17 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
     {
         try
         {
+            IsInHook = true;
             hook();
         }
         catch (Exception failure) when (failure is not (InvariantException or EntityStateException))
         {
             if (_logLimit.TryPass($"failure of {name}", Id))
                 log.Error(failure, "{0} of {1} threw an exception, and is not repeated. Its transactions are not affected.", name, Id);
+        }
+        finally
+        {
+            IsInHook = false;
         }
     }
 

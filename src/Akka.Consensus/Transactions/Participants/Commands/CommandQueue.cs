@@ -16,6 +16,11 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
 {
     private const string HasStopped = "The actor stopped while the command was waiting for a transaction. Send it again.";
 
+    private const int MaxPostponed = 1000;
+
+    // Nobody would learn of their refusal, so they wait for an overdue transaction. Later messages pass them.
+    private readonly List<Envelope> _postponed = [];
+
     // A command of a hook or a callback goes before the messages, one of which may stop the actor.
     private readonly List<Envelope> _commands = [];
     private List<Envelope> _messages = [];
@@ -29,23 +34,9 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
     /// <summary>A handler that calls Stash means its message, which must return to the actor's present behavior.</summary>
     public static object Unwrap(object message) => message is WaitingCommand { HasRun: true, Message: { } stashed } ? stashed : message;
 
-    public void Submit(Action<ICommandTurn> handler, Func<string, object>? refusal)
-    {
-        if (scheduler.MayRun && !events.IsOpen && !journal.IsInCallback)
-        {
-            events.Run(handler);
-        }
-        else if (scheduler.FindRefusal() is { } reason)
-        {
-            Refuse(context.Sender, refusal, reason);
-        }
-        else
-        {
-            scheduler.Wait(Clock.Now);
-            _commands.Add(redelivery.WithSender(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage)));
-            AnnounceTurn();
-        }
-    }
+    public void Submit(Action<ICommandTurn> handler, Func<string, object>? refusal) =>
+        Submit(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage,
+            HasSender: !reports.IsInHook && context.Sender?.Equals(context.Self) == false && context.Sender != context.System.DeadLetters));
 
     /// <summary>Whether a message goes to <see cref="Handle"/>. Those of transactions and of the journal must pass the queue.</summary>
     public bool Takes(object message) => message is Signal
@@ -72,7 +63,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
                 break;
             case WaitingCommand command:
                 (command.HasRun, CurrentMessage) = (true, command.Message);
-                Submit(command.Handler, command.Refusal);
+                Submit(command);
                 break;
             case TurnEnded:
                 scheduler.EndTurn(Clock.Now, effects);
@@ -83,6 +74,13 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
     /// <summary>Call it after each message. A turn begins in a message of its own, and not in the callback of a write.</summary>
     public void AnnounceTurn()
     {
+        if (_postponed.Count > 0 && !scheduler.IsOverdue)
+        {
+            scheduler.Wait(Clock.Now);
+            _commands.InsertRange(0, _postponed);
+            _postponed.Clear();
+        }
+
         if (!scheduler.IsWaiting || _isTurnAnnounced || !scheduler.IsTurnDue(Clock.Now))
             return;
         _isTurnAnnounced = true;
@@ -92,14 +90,49 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
     /// <summary>Before a stop or a restart. Akka passes the other messages on, to the dead letters or to the next instance.</summary>
     public void Abandon()
     {
-        if (!scheduler.IsWaiting)
-            return;
-        var isCommand = _commands.Concat(_messages).ToLookup(envelope => envelope.Message is WaitingCommand);
+        var isCommand = _postponed.Concat(_commands).Concat(_messages).ToLookup(envelope => envelope.Message is WaitingCommand);
+        _postponed.Clear();
         _commands.Clear();
         _messages = [.. isCommand[false]];
         Release();
         foreach (var envelope in isCommand[true])
             reports.RunHook("A refusal", () => Refuse(envelope.Sender, ((WaitingCommand)envelope.Message).Refusal, HasStopped));
+    }
+
+    private void Submit(WaitingCommand command)
+    {
+        if (scheduler.MayRun && !events.IsOpen && !journal.IsInCallback)
+        {
+            Run(command);
+        }
+        else if (scheduler.IsOverdue && !command.HasSender && _postponed.Count < MaxPostponed)
+        {
+            _postponed.Add(redelivery.WithSender(command with { HasRun = false }));
+        }
+        else if (scheduler.FindRefusal() is { } reason)
+        {
+            Refuse(context.Sender, command.Refusal, reason);
+        }
+        else
+        {
+            scheduler.Wait(Clock.Now);
+            _commands.Add(redelivery.WithSender(command with { HasRun = false }));
+            AnnounceTurn();
+        }
+    }
+
+    // After a wait, the application's catch around RunCommand is no longer there to reply.
+    private void Run(WaitingCommand command)
+    {
+        try
+        {
+            events.Run(command.Handler);
+        }
+        catch (Exception failure) when (command.HasSender && (command.HasRun || failure is EntityStateException))
+        {
+            context.Sender.Tell(new Status.Failure(new InvalidOperationException(failure.Message)), context.Self);
+            throw;
+        }
     }
 
     private void Release()
@@ -121,7 +154,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
     private sealed record TurnEnded : Signal;
 
     private sealed record WaitingCommand(CommandQueue<TState> Owner, Action<ICommandTurn> Handler, Func<string, object>? Refusal,
-        object? Message) : Signal
+        object? Message, bool HasSender) : Signal
     {
         public bool HasRun { get; set; }
     }
