@@ -65,6 +65,19 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    public async Task Two_phase_commit_should_warn_once()
+    {
+        var replica = await StartAsync();
+        var commit = Akka.Consensus.Transactions.AtomicCommit.Get(replica.System);
+        commit.Begin();
+
+        commit.Begin(new() { Protocol = Core.AtomicCommit.CommitProtocol.TwoPhase });
+        commit.Begin(new() { Protocol = Core.AtomicCommit.CommitProtocol.TwoPhase });
+
+        await UntilAsync(() => replica.Log.Count(line => line.Contains("two-phase commit can block", StringComparison.Ordinal)) == 1);
+    }
+
+    [Fact]
     public async Task A_new_group_should_ignore_the_snapshots_of_a_discarded_one()
     {
         await using (var former = await StartAsync("snapshot-interval = 1"))
