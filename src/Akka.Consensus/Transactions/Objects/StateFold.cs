@@ -17,17 +17,16 @@ namespace Akka.Consensus.Transactions;
 internal sealed class StateFold<TState>
 {
     private readonly ObjectImprint? _copy;
-    private TState _rehearsed;
 
     /// <param name="first">The state to begin with.</param>
     /// <param name="isProtected">False if the functions change nothing in place, or if nobody else refers to the state.</param>
     public StateFold(TState first, bool isProtected)
     {
-        State = _rehearsed = first;
+        State = Copy = first;
         if (!isProtected || ObjectCopy.IsImmutable(first))
             return;
-        _rehearsed = ObjectCopy.Of(first);
-        _copy = new ObjectImprint(_rehearsed!, ignoresUnusedLazies: false);
+        Copy = ObjectCopy.Of(first);
+        _copy = new ObjectImprint(Copy!, ignoresUnusedLazies: false);
         Original = new ObjectImprint(first!, ignoresUnusedLazies: true);
     }
 
@@ -36,6 +35,9 @@ internal sealed class StateFold<TState>
 
     /// <summary>The imprint of the first state; null if that was not copied.</summary>
     public ObjectImprint? Original { get; }
+
+    /// <summary>The state of the rehearsals. Before the first function, it has what the first state had when it was copied.</summary>
+    public TState Copy { get; private set; }
 
     /// <summary>The result so far. It is undefined after an exception.</summary>
     public TState State { get; private set; }
@@ -56,7 +58,7 @@ internal sealed class StateFold<TState>
         if (IsCopyChanged)
         {
             OnChangeInPlace?.Invoke();
-            return State = _rehearsed;
+            return State = Copy;
         }
 
         try
@@ -73,7 +75,7 @@ internal sealed class StateFold<TState>
     {
         try
         {
-            _rehearsed = function(_rehearsed, argument);
+            Copy = function(Copy, argument);
         }
         catch (Exception)
         {

@@ -34,7 +34,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly BranchTraces _traces;
     private readonly VoteOwners _owners;
     private readonly ParticipantChecks _checks;
-    private readonly CheckpointWriter _snapshots;
     private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
 
@@ -59,8 +58,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         int? interval = SnapshotStores.IsChosen(Context.System.Settings.Config) ? Wiring.Settings.ParticipantSnapshotInterval : null;
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
             _lease = new JournalLease(Context, this, retention);
-        _snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Reports, _log);
-        OwnJournal = new ParticipantJournal(this, OwnRecovery, _snapshots.Plan, _lease, Reports);
+        Snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Reports, _log);
+        OwnJournal = new ParticipantJournal(this, OwnRecovery, Snapshots.Plan, _lease, Reports);
         _effects = new ParticipantEffects(_timers, _owners, OwnJournal, stored => Store(_owners.Sign(stored)), Send, Expect, Tell);
         if (interval is null)
             SnapshotPluginId = SnapshotStores.None; // the default store fails if it cannot create its folder
@@ -101,6 +100,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private protected ParticipantRecovery OwnRecovery { get; }
 
     private protected ParticipantJournal OwnJournal { get; }
+
+    private protected CheckpointWriter Snapshots { get; }
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
@@ -228,7 +229,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         {
             case SnapshotOffer offer:
                 OwnRecovery.Restore(offer);
-                _snapshots.Plan.Recovered(offer.Metadata, offer.Snapshot as ParticipantCheckpoint);
+                Snapshots.Plan.Recovered(offer.Metadata, offer.Snapshot as ParticipantCheckpoint);
                 break;
             case RecoveryCompleted when !_checks.CheckJournal(OwnRecovery.HasSkippedNumbers) || !CheckState():
                 Context.Stop(Self);
@@ -238,7 +239,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 break;
             default:
                 OwnRecovery.Replay(message);
-                _snapshots.Plan.Replayed(LastSequenceNr);
+                Snapshots.Plan.Replayed(LastSequenceNr);
                 break;
         }
     }
@@ -302,7 +303,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (!_effects.TryExecute())
             return;
         _traces.Update();
-        _snapshots.TakeIfDue(Role, OwnJournal);
+        Snapshots.TakeIfDue(Role, OwnJournal);
         if (Role.IsSettled)
             Wiring.Active.Forget(Wiring.Name);
         if (Role.Branches.Count > 0)
@@ -369,7 +370,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 Wiring.Active.Update(Wiring.Name, Role);
                 return true;
             default:
-                return _snapshots.Handle(message);
+                return !Self.Equals(Sender) && Snapshots.Handle(message);
         }
     }
 
@@ -388,7 +389,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (result.Problem is { } problem)
         {
             Reports.ReportState(problem, result.MayServe);
-            _snapshots.Plan.KeepRecovered();
+            Snapshots.Plan.KeepRecovered();
         }
         else
         {
@@ -404,9 +405,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Reports.Succeeded(isWrite: false);
         _checks.CheckShard();
         _checks.CheckOwners(_owners);
-        _snapshots.Plan.Start();
+        Snapshots.Plan.Start();
         if (OwnRecovery.WantsSnapshot)
-            _snapshots.Plan.Hasten();
+            Snapshots.Plan.Hasten();
         if (_isOneJournal)
         {
             Begin();
@@ -415,7 +416,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
         // If the votes and the data are in different places, a vote of an earlier incarnation must not appear in the journal after
         // its data is gone. So no other work starts before this event is durable.
-        _snapshots.Plan.Stored();
+        Snapshots.Plan.Stored();
         Persist(new ParticipantStarted(), _ => Begin());
     }
 

@@ -31,6 +31,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private readonly OwnEventChecks<TState> _ownEvents;
     private readonly CommandQueue<TState> _commands;
     private readonly HookBarrier _barrier;
+    private readonly StateGuard<TState> _guard;
+    private readonly StoreRequests _requests;
     private readonly bool _appliesFormerEvents;
 
     // Without an override, no operation is deserialized for the hook.
@@ -53,15 +55,17 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Reports);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
+        _guard = new StateGuard<TState>(_core, code, Problems, GetType().Name);
+        _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Problems);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
-            new CommandEvents<TState>(_core, code, OwnJournal, _ownEvents), OwnJournal, Reports);
+            new CommandEvents<TState>(_core, _guard, OwnJournal, _ownEvents), OwnJournal, Reports);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
-    protected TState State => _argument.IsSet ? _argument.State : _core.State;
+    protected TState State => _argument.IsSet ? _argument.State : _guard.Read();
 
     /// <summary>
     /// Whether <see cref="Check"/> or <see cref="Apply"/> may change the state in place. Return false to save the copies of a large state
@@ -101,7 +105,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// </summary>
     /// <remarks>
     /// Until that transaction or change, the actor stores nothing that the former class cannot read. So begin those only when that class
-    /// will not run again. Meanwhile, commands can call <c>SaveSnapshot</c> as usual, and each start searches the events before such a
+    /// will not run again. Meanwhile, snapshots and deletions work as in that class, and each start searches the events before such a
     /// snapshot for votes.
     /// </remarks>
     protected virtual bool SupportsFormerClass => true;
@@ -238,7 +242,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// </summary>
     /// <remarks>
     /// The command is refused after <c>akka.consensus.transactions.command-timeout</c>, if the actor stops first, or if its recovery has
-    /// missed events. The handler has then not run.
+    /// missed events. The handler has then not run. A command without a sender, such as that of a timer or a hook, outlasts the timeout.
+    /// If a handler throws after a wait, its sender gets a <see cref="Status.Failure"/>, and the actor fails.
     /// <para>While a command waits, new attempts of <c>ExecuteAsync</c> wait too, and <c>CommitAsync</c> is aborted. Waiting commands and
     /// transactions then take turns. After a timeout, further commands are refused without waiting, until the blocking transaction is
     /// decided.</para>
@@ -255,33 +260,26 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _commands.Submit(handler, refusal);
     }
 
-    /// <summary>Akka's method, which fails while the state lacks stored data. A later recovery could take it for complete.</summary>
+    /// <summary>Stores a snapshot, and replies as Akka's method does. It fails while the state lacks stored data.</summary>
     /// <remarks>
-    /// Such a snapshot lacks the votes and ids. So once the actor takes snapshots of its own, it follows this one with its own, and sends
-    /// no <c>SaveSnapshotSuccess</c>. Recovery skips an application's snapshot that follows a transaction, unless earlier events are
-    /// deleted. It then takes the state through <c>RestoreFormerSnapshot</c>, and the votes and ids from the remaining events.
+    /// The argument lacks the votes and ids. So it is stored only while the former class may run: see <see cref="SupportsFormerClass"/>.
+    /// Afterwards the actor stores its own snapshot instead, which has <see cref="State"/>.
     /// </remarks>
-    public new void SaveSnapshot(object snapshot)
-    {
-        if (OwnRecovery.UnreadData is { } problem)
-            Self.Tell(new SaveSnapshotFailure(new(SnapshotterId, LastSequenceNr, DateTime.UtcNow), new InvalidOperationException(problem)));
-        else
-            base.SaveSnapshot(snapshot);
-    }
+    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(snapshot, _guard.UndoChange()));
 
-    /// <summary>Akka's method, which fails while the state lacks stored data. A repair needs the events.</summary>
+    /// <summary>Deletes events once a snapshot replaces them, and replies as Akka's method does.</summary>
     /// <remarks>
-    /// If recovery needs the deleted events, the actor takes a new snapshot, and a crash before that loses data. Do not delete the events
-    /// of a sharded entity or a singleton, because they fence its former instances. Set
-    /// <c>akka.consensus.transactions.prune-events-after</c> instead.
+    /// It fails while the state lacks stored data. After its conversion, it also fails in a sharded entity or a singleton, whose events
+    /// fence its former instances: set <c>akka.consensus.transactions.prune-events-after</c> instead.
     /// </remarks>
-    public new void DeleteMessages(long toSequenceNr)
-    {
-        if (OwnRecovery.UnreadData is { } problem)
-            Self.Tell(new DeleteMessagesFailure(new InvalidOperationException(problem), toSequenceNr));
-        else
-            base.DeleteMessages(toSequenceNr);
-    }
+    public new void DeleteMessages(long toSequenceNr) => Request(() => _requests.DeleteMessages(toSequenceNr));
+
+    /// <summary>Akka's method. After its conversion, the actor spares its newest snapshot, and the reply's criteria show that.</summary>
+    public new void DeleteSnapshots(SnapshotSelectionCriteria criteria) =>
+        _requests.DeleteSnapshots(criteria ?? throw new ArgumentNullException(nameof(criteria)));
+
+    /// <summary>Akka's method. After the actor's conversion, it fails for the newest snapshot.</summary>
+    public new void DeleteSnapshot(long sequenceNr) => _requests.DeleteSnapshot(sequenceNr);
 
     /// <inheritdoc/>
     public override void AroundPreRestart(Exception cause, object message)
@@ -321,7 +319,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
             : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
         if (message is WriteMessageSuccess written && LastSequenceNr > before)
-            _ownEvents.CheckWritten(written.Persistent.Payload, State);
+            _ownEvents.CheckWritten(written.Persistent.Payload, _core.State);
         _commands.AnnounceTurn();
         return isHandled;
     }
@@ -369,6 +367,14 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     object? IEntityActor<TState>.ResultOf(TState state, object operation) => WithState(state, () => ResultOf(state, operation));
 
     TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
+
+    // No further message may arrive that would start the snapshot.
+    private void Request(Action request)
+    {
+        request();
+        if (!IsRecovering)
+            Execute();
+    }
 
     private T WithState<T>(TState state, Func<T> call)
     {

@@ -4,11 +4,10 @@ using Akka.Consensus.Core.AtomicCommit.Entities;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Applies and stores the events of the command that has the turn.</summary>
-internal sealed class CommandEvents<TState>(EntityCore<TState> core, EntityCode<TState> code, ParticipantJournal journal,
+internal sealed class CommandEvents<TState>(EntityCore<TState> core, StateGuard<TState> guard, ParticipantJournal journal,
     OwnEventChecks<TState> checks) : ICommandTurn
 {
-    /// <summary>Whether a handler or one of its callbacks is running. No transaction can have voted since its turn began.</summary>
-    public bool IsOpen { get; private set; }
+    public bool IsOpen => guard.IsInTurn;
 
     /// <summary>An async lambda converts to an action. It would continue outside the actor, where an exception ends the process.</summary>
     public static void RequireSynchronous(Delegate action, [CallerArgumentExpression(nameof(action))] string? name = null)
@@ -18,7 +17,7 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, EntityCode<
             throw new ArgumentException("A command cannot await. Await before RunCommand, or use PipeTo for later work.", name);
     }
 
-    public void Run(Action<ICommandTurn> handler) => RunOpen(handler, this);
+    public void Run(Action<ICommandTurn> handler) => RunOpen(handler, this, isCallback: false);
 
     public void Persist<TEvent>(TEvent newEvent, Action<TEvent> stored)
         where TEvent : notnull => PersistAll([newEvent], stored);
@@ -32,26 +31,28 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, EntityCode<
             throw new InvalidOperationException("The turn of this command has ended. Call RunCommand again to store further events.");
         List<object> rows = [.. events.Cast<object>()];
         rows.ForEach(checks.CheckCommandEvent);
-        core.AddEvents(rows, code.ApplyEvent);
+        core.AddEvents(rows, guard.Apply);
         journal.StoreCommandEvents(rows, row =>
         {
             core.Written(id: null);
             checks.CommandEventWritten();
-            RunOpen(stored, (TEvent)row);
+            RunOpen(stored, (TEvent)row, isCallback: true);
         });
         checks.FindOverlookedPersist(core.State);
     }
 
-    private void RunOpen<T>(Action<T> action, T argument)
+    private void RunOpen<T>(Action<T> action, T argument, bool isCallback)
     {
-        IsOpen = true;
+        guard.IsInTurn = true;
         try
         {
             action(argument);
+            if (isCallback)
+                guard.UndoChange();
         }
         finally
         {
-            IsOpen = false;
+            guard.IsInTurn = false;
         }
     }
 }

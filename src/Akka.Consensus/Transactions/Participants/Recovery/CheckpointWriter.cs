@@ -5,8 +5,8 @@ using Akka.Persistence;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>
-/// Writes a participant's snapshots, and handles the responses of its stores. Akka's methods for snapshots and deletions cannot be
-/// overridden, so a response is the first sign that the application has called one. A new snapshot then repairs what recovery needs.
+/// Writes a participant's snapshots, and handles the responses of its stores. A call of Akka's own methods for snapshots and deletions can
+/// bypass <see cref="StoreRequests"/>, so a response may be the first sign of it. A new snapshot then repairs what recovery needs.
 /// </summary>
 internal sealed class CheckpointWriter
 {
@@ -21,6 +21,11 @@ internal sealed class CheckpointWriter
     private readonly ILoggingAdapter _log;
     private readonly JournalLease? _lease;
     private readonly int? _interval;
+    private readonly List<SnapshotSelectionCriteria> _deletingSnapshots = [];
+
+    // Those who wait for the next snapshot, and for the one in progress.
+    private List<Action<ISnapshotResponse>> _requests = [];
+    private List<Action<ISnapshotResponse>> _served = [];
     private long? _saving;
     private long? _deleting;
 
@@ -31,7 +36,7 @@ internal sealed class CheckpointWriter
         ParticipantReports reports, ILoggingAdapter log)
     {
         (_actor, _recovery, _lease, _reports, _log, _interval) = (actor, recovery, lease, reports, log, interval);
-        Plan = new SnapshotSchedule(interval, DeleteEvents, actor.DeleteSnapshots) { Pruning = lease?.Pruning };
+        Plan = new SnapshotSchedule(interval, DeleteEvents, DeleteSnapshots) { Pruning = lease?.Pruning };
 
         void DeleteEvents(long upTo)
         {
@@ -40,9 +45,21 @@ internal sealed class CheckpointWriter
             _deleting = upTo;
             actor.DeleteMessages(upTo);
         }
+
+        void DeleteSnapshots(SnapshotSelectionCriteria criteria)
+        {
+            _deletingSnapshots.Add(criteria);
+            actor.DeleteSnapshots(criteria);
+        }
     }
 
     public SnapshotSchedule Plan { get; }
+
+    /// <summary>Takes the responses to the requests of others.</summary>
+    public Action<object>? OnOtherResponse { get; set; }
+
+    /// <summary>Makes a snapshot due, which has all events stored so far.</summary>
+    public void Request(Action<ISnapshotResponse> done) => _requests.Add(done);
 
     /// <summary>
     /// Captures the state that results from all events stored so far, and writes it when the last of them is durable, under that event's
@@ -50,31 +67,34 @@ internal sealed class CheckpointWriter
     /// </summary>
     public void TakeIfDue(ParticipantRole role, ParticipantJournal journal)
     {
-        if (!_recovery.Result.MayTakeSnapshots || !Plan.TryBegin(role.Receipts.Count, role.OutcomeCount))
+        if (_recovery.Result is { MayTakeSnapshots: false } result)
+        {
+            if (_requests.Count > 0)
+                Answer(ref _requests, FailureOf(result.Problem));
             return;
+        }
+
+        if (!Plan.TryBegin(role.Receipts.Count, role.OutcomeCount, isRequested: _requests.Count > 0))
+            return;
+        (_served, _requests) = (_requests, []);
         try
         {
             var captured = _recovery.CreateCheckpoint();
             var kept = _lease?.Pruning.AddTo(captured, _lease.Mark) ?? captured;
-            journal.WhenDurable(() =>
-            {
-                _saving = _actor.SnapshotSequenceNr;
-                _actor.SaveSnapshot(kept);
-            });
+            journal.WhenDurable(() => Save(kept));
         }
         catch (Exception unfit)
         {
             _log.Warning("{0} keeps its events instead of taking a snapshot. {1}", _actor.PersistenceId, unfit.Message);
-            Fail(unfit.Message);
+            Fail(FailureOf(unfit.Message));
         }
     }
+
+    public SaveSnapshotFailure FailureOf(string? reason) => new(Metadata, new InvalidOperationException(reason));
 
     /// <returns>False if the message is for the application.</returns>
     public bool Handle(object message)
     {
-        // Until a conversion ends, the application's handlers take and delete the snapshots, as its former class did.
-        if (_recovery.IsConverting)
-            return false;
         switch (message)
         {
             // Of two responses with one number, the second counts as the application's. So the last write is always a checkpoint.
@@ -82,41 +102,64 @@ internal sealed class CheckpointWriter
                 _saving = null;
                 Plan.Saved(saved.Metadata);
                 _reports.SnapshotSaved();
+                Answer(ref _served, saved);
                 return true;
-            case SaveSnapshotSuccess saved:
-                Plan.Demand(isNewestLost: saved.Metadata.SequenceNr == Plan.Durable);
-                return true;
-            case SaveSnapshotFailure failure:
+            case SaveSnapshotFailure failure when failure.Metadata.SequenceNr == _saving:
                 _log.Warning("{0} could not store a snapshot, and keeps its events: {1}", _actor.PersistenceId, failure.Cause.Message);
-                if (failure.Metadata.SequenceNr == _saving)
-                    Fail(failure.Cause.Message);
-                else
-                    Plan.Demand(isNewestLost: failure.Metadata.SequenceNr == Plan.Durable); // Akka deletes the snapshot of that number
+                Fail(failure);
                 return true;
             case DeleteMessagesSuccess deleted when deleted.ToSequenceNr == _deleting:
                 _deleting = null;
                 Plan.Swept(deleted.ToSequenceNr);
                 return true;
-            case DeleteMessagesSuccess deleted:
-                OnApplicationDeleted(deleted.ToSequenceNr);
-                return true;
-            case DeleteMessagesFailure failure:
+            case DeleteMessagesFailure failure when failure.ToSequenceNr == _deleting:
+                _deleting = null;
                 WarnOfRetry("events", failure.Cause);
                 Plan.NotSwept();
                 return true;
-            case DeleteSnapshotsSuccess deleted:
-                if (Plan.Durable > 0 && deleted.Criteria.MaxSequenceNr >= Plan.Durable)
-                    Plan.Demand(isNewestLost: true);
+            case DeleteSnapshotsSuccess deleted when _deletingSnapshots.Remove(deleted.Criteria):
                 return true;
-            case DeleteSnapshotSuccess deleted when deleted.Metadata.SequenceNr == Plan.Durable:
-                Plan.Demand(isNewestLost: true);
-                return false;
-            case DeleteSnapshotsFailure failure:
+            case DeleteSnapshotsFailure failure when _deletingSnapshots.Remove(failure.Criteria):
                 WarnOfRetry("snapshots", failure.Cause);
                 return true;
+            case SaveSnapshotSuccess or SaveSnapshotFailure or DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess
+                or DeleteSnapshotsFailure or DeleteSnapshotSuccess when !_recovery.IsConverting:
+                Repair(message);
+                if (message is not DeleteSnapshotSuccess)
+                    OnOtherResponse?.Invoke(message);
+                return message is not DeleteSnapshotSuccess;
             default:
                 return false;
         }
+    }
+
+    private SnapshotMetadata Metadata => new(_actor.SnapshotterId, _actor.SnapshotSequenceNr, DateTime.UtcNow);
+
+    private static void Answer(ref List<Action<ISnapshotResponse>> waiting, ISnapshotResponse response)
+    {
+        (var answered, waiting) = (waiting, []);
+        answered.ForEach(done => done(response));
+    }
+
+    private void Save(ParticipantCheckpoint kept)
+    {
+        // Akka deletes the snapshot of a number for which a write has failed, so the newest is never written again.
+        _saving = _actor.SnapshotSequenceNr;
+        if (_saving == Plan.Durable && _saving > 0)
+            Handle(new SaveSnapshotSuccess(Metadata));
+        else
+            _actor.SaveSnapshot(kept);
+    }
+
+    private void Repair(object response)
+    {
+        if (response is DeleteMessagesSuccess deleted)
+            OnApplicationDeleted(deleted.ToSequenceNr);
+        else if (((response as SaveSnapshotSuccess)?.Metadata ?? (response as SaveSnapshotFailure)?.Metadata) is { } written)
+            Plan.Demand(isNewestLost: written.SequenceNr == Plan.Durable);
+        else if (Plan.Durable > 0 && ((response as DeleteSnapshotsSuccess)?.Criteria.MaxSequenceNr >= Plan.Durable
+            || (response as DeleteSnapshotSuccess)?.Metadata.SequenceNr == Plan.Durable))
+            Plan.Demand(isNewestLost: true);
     }
 
     private void OnApplicationDeleted(long upTo)
@@ -126,17 +169,18 @@ internal sealed class CheckpointWriter
             return;
         _deleted = Math.Max(_deleted, upTo);
         if (_interval is null)
-            Fail(NoStore);
+            Fail(FailureOf(NoStore));
         else if (_recovery.UnreadData is { } problem)
-            Fail(problem);
+            Fail(FailureOf(problem));
         else
             Plan.Demand(isNewestLost: false);
     }
 
-    private void Fail(string cause)
+    private void Fail(SaveSnapshotFailure failure)
     {
-        _saving = null;
+        (_saving, var cause) = (null, failure.Cause.Message);
         Plan.Failed();
+        Answer(ref _served, failure);
         if (_deleted > Plan.Durable)
         {
             _reports.ReportState($"It has deleted its events up to {_deleted}, and no snapshot with its votes replaces them. Remove the "

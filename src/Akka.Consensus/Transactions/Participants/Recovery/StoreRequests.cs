@@ -1,0 +1,83 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Persistence;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>
+/// Carries out the application's snapshots and deletions. Each gets Akka's usual reply, and none removes what recovery needs. During a
+/// conversion they are Akka's own, as in the former class.
+/// </summary>
+internal sealed class StoreRequests(IActorRef self, Eventsourced actor, ParticipantRecovery recovery, CheckpointWriter checkpoints,
+    ParticipantJournal journal, ParticipantProblems problems)
+{
+    private long Newest => checkpoints.Plan.Durable;
+
+    /// <param name="snapshot">The application's snapshot, which lacks the votes and ids.</param>
+    /// <param name="problem">Why the state must not be stored; null if it may.</param>
+    public void SaveSnapshot(object snapshot, string? problem)
+    {
+        var isConverting = Begin();
+        if ((problem ?? recovery.UnreadData) is { } reason)
+            Reply(checkpoints.FailureOf(reason));
+        else if (isConverting)
+            actor.SaveSnapshot(snapshot);
+        else
+            checkpoints.Request(Reply);
+    }
+
+    public void DeleteMessages(long upTo)
+    {
+        var isConverting = Begin();
+        upTo = upTo == long.MaxValue ? actor.LastSequenceNr : upTo;
+        if ((isConverting ? recovery.UnreadData : recovery.NeedForEvents) is { } need)
+            Refuse(need);
+        else if (isConverting || upTo > actor.LastSequenceNr) // Akka refuses the latter
+            actor.DeleteMessages(upTo);
+        else if (upTo <= Newest)
+            Delete(response: null);
+        else
+            checkpoints.Request(Delete);
+
+        // If the snapshot is ever lost, the remaining row shows that this was not an actor which has emptied itself.
+        void Delete(ISnapshotResponse? response)
+        {
+            if (response is SaveSnapshotFailure failure)
+                Refuse($"No snapshot replaces them. {failure.Cause.Message}");
+            else
+                journal.Store(new ParticipantStarted(), () => actor.DeleteMessages(upTo));
+        }
+
+        void Refuse(string reason)
+        {
+            var text = $"{actor.GetType().Name} keeps the events that it was asked to delete.";
+            problems.Report($"{text} Its DeleteMessagesFailure has the cause.", degrades: false);
+            Reply(new DeleteMessagesFailure(new InvalidOperationException($"{text} {reason}"), upTo));
+        }
+    }
+
+    public void DeleteSnapshots(SnapshotSelectionCriteria criteria) => actor.DeleteSnapshots(Begin() || criteria.MaxSequenceNr < Newest
+        ? criteria
+        : new SnapshotSelectionCriteria(Newest - 1, criteria.MaxTimeStamp, criteria.MinSequenceNr, criteria.MinTimestamp));
+
+    public void DeleteSnapshot(long sequenceNr)
+    {
+        if (Begin() || sequenceNr < Newest)
+            actor.DeleteSnapshot(sequenceNr);
+        else
+            Reply(new DeleteSnapshotFailure(new(actor.SnapshotterId, sequenceNr, DateTime.UtcNow), new InvalidOperationException(
+                "Recovery needs the newest snapshot, which has the votes and ids. Delete only earlier ones.")));
+    }
+
+    /// <summary>An application that has made no request expects no response, such as one to the instance before a restart.</summary>
+    /// <returns>Whether the actor is converting.</returns>
+    private bool Begin()
+    {
+        checkpoints.OnOtherResponse = Reply;
+        return recovery.IsConverting;
+    }
+
+    // The sender marks it for the application, also when it returns from a stash.
+    private void Reply(object response) => self.Tell(response, self);
+}

@@ -1,0 +1,161 @@
+using System.Threading.Channels;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
+using Akka.Persistence;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>A converted actor keeps its calls for snapshots and deletions after its first transaction.</summary>
+public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
+{
+    private readonly Channel<object> _replies = Channel.CreateUnbounded<object>();
+
+    [Fact]
+    public async Task Each_snapshot_should_get_one_reply_and_keep_an_open_vote()
+    {
+        Start();
+        var decide = await PrepareAsync("a", 40);
+
+        Run(counter =>
+        {
+            counter.SaveSnapshot("own");
+            counter.Change(2, () => counter.SaveSnapshot("own"));
+            counter.SaveSnapshot("own");
+        });
+
+        foreach (var number in new[] { 1, 2, 2 })
+            Assert.Equal(number, (await NextAsync<SaveSnapshotSuccess>()).Metadata.SequenceNr);
+        Assert.Single(Assert.IsType<ParticipantCheckpoint>((await LoadSnapshotAsync())?.Snapshot).Branches);
+        await RestartAsync<ConvertedCounter>();
+        await decide(Vote.Yes);
+        await AssertHealthyAsync(Converted, 42);
+        Assert.Equal(0, _replies.Reader.Count);
+    }
+
+    [Fact]
+    public async Task A_snapshot_at_a_stop_should_have_the_votes()
+    {
+        Start();
+        await PrepareAsync("a", 40);
+        Run(counter => counter.Change(2, () => { }));
+        await UntilAsync(async () => await BalanceAsync() == 2);
+
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, context) =>
+        {
+            counter.SaveSnapshot(new PayIn("", 2));
+            context.Stop(context.Self);
+        }));
+
+        await UntilAsync(async () => await LoadSnapshotAsync() is not null);
+        Assert.IsType<ParticipantCheckpoint>((await LoadSnapshotAsync())?.Snapshot);
+    }
+
+    [Fact]
+    public async Task The_replies_to_the_calls_of_a_conversion_should_outlast_its_end()
+    {
+        Start();
+
+        Run(counter =>
+        {
+            counter.SaveSnapshot(new PayIn("", 0));
+            counter.Change(2, () => { });
+        });
+
+        await NextAsync<SaveSnapshotSuccess>();
+        await AssertHealthyAsync(Converted, 2);
+    }
+
+    [Fact]
+    public async Task Deleting_everything_should_spare_what_recovery_needs()
+    {
+        Start();
+        var decide = await PrepareAsync("a", 40);
+
+        Run(counter => counter.Change(2, () => counter.DeleteMessages(long.MaxValue)));
+        Assert.Equal(2, (await NextAsync<DeleteMessagesSuccess>()).ToSequenceNr);
+        Run(counter => counter.DeleteSnapshots(SnapshotSelectionCriteria.Latest));
+        Assert.Equal(1, (await NextAsync<DeleteSnapshotsSuccess>()).Criteria.MaxSequenceNr);
+        Run(counter => counter.DeleteSnapshot(2));
+        await NextAsync<DeleteSnapshotFailure>();
+        Run(counter => counter.DeleteSnapshot(1));
+        await NextAsync<DeleteSnapshotSuccess>();
+
+        await AssertHealthyAsync(Converted, 2);
+        Node.Execute($"UPDATE snapshot SET persistence_id = 'away' WHERE persistence_id = '{Id}'");
+        await StartAsync(Converted);
+        Assert.Matches("events are missing", await ChangeAsync(1));
+        Node.Execute($"UPDATE snapshot SET persistence_id = '{Id}' WHERE persistence_id = 'away'");
+        await StartAsync(Converted);
+        await decide(Vote.Yes);
+        await AssertHealthyAsync(Converted, 42);
+    }
+
+    [Fact]
+    public async Task A_failing_store_should_cost_neither_the_newest_snapshot_nor_an_event()
+    {
+        Start();
+        Run(counter => counter.Change(2, () => counter.SaveSnapshot("own")));
+        await NextAsync<SaveSnapshotSuccess>();
+        foreach (var change in new[] { "INSERT", "UPDATE" })
+        {
+            Node.Execute($"CREATE TRIGGER [{change} {Id}] BEFORE {change} ON snapshot WHEN new.persistence_id = '{Id}' "
+                + "BEGIN SELECT raise(FAIL, 'The disk is full.'); END");
+        }
+
+        Run(counter => counter.SaveSnapshot("own"));
+        await NextAsync<SaveSnapshotSuccess>();
+        Run(counter => counter.Change(40, () => counter.SaveSnapshot("own")));
+        await NextAsync<SaveSnapshotFailure>();
+        Run(counter => counter.DeleteMessages(2));
+
+        Assert.Matches("The disk is full", (await NextAsync<DeleteMessagesFailure>()).Cause.Message);
+        Assert.Equal(2, Node.CountEvents(Id));
+    }
+
+    [Fact]
+    public async Task An_actor_with_missing_events_should_get_its_failures()
+    {
+        await StoreAsync(Change(1), Change(2));
+        DeleteFirstEvent();
+        Start();
+
+        Run(counter => counter.SaveSnapshot("own"));
+        await NextAsync<SaveSnapshotFailure>();
+        Run(counter => counter.DeleteMessages(2));
+        await NextAsync<DeleteMessagesFailure>();
+    }
+
+    [Fact]
+    public async Task A_sharded_entity_should_keep_the_events_that_fence_its_former_instances()
+    {
+        var region = await ClusterSharding.Get(System).StartAsync("fenced", id => Props.Create<Listener>(id, _replies.Writer),
+            ClusterShardingSettings.Create(System), HashCodeMessageExtractor.Create(1, _ => null));
+
+        region.Tell(new ShardingEnvelope("fenced", new Action<ConvertedCounter, IActorContext>((counter, _) =>
+            counter.Change(2, () => counter.DeleteMessages(1)))));
+
+        Assert.Matches("prune-events-after", (await NextAsync<DeleteMessagesFailure>()).Cause.Message);
+        Assert.Equal(1, Node.CountEvents("fenced"));
+    }
+
+    private void Start() => Actor = System.ActorOf(Props.Create<Listener>(Id, _replies.Writer), Id);
+
+    private void Run(Action<ConvertedCounter> habit) =>
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) => habit(counter)));
+
+    private async Task<TReply> NextAsync<TReply>() => Assert.IsType<TReply>(await _replies.Reader.ReadAsync().AsTask().WaitAsync(Patience));
+
+    private sealed class Listener(string id, ChannelWriter<object> replies) : ConvertedCounter(id)
+    {
+        protected override void OnMessage(object message)
+        {
+            if (message is ISnapshotResponse or DeleteMessagesSuccess or DeleteMessagesFailure)
+                replies.TryWrite(message);
+            else
+                base.OnMessage(message);
+        }
+    }
+}
