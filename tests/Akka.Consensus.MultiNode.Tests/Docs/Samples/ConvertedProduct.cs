@@ -16,6 +16,9 @@ internal static partial class Inventory
 
         protected override bool SupportsFormerClass => isFirstDeployment;
 
+        // Saves copying a state's lists for each event. Remove it if your code changes the state in place.
+        protected override bool MayChangeStateInPlace => false;
+
         protected override Stock ApplyFormerEvent(Stock state, object formerEvent) => state.After((Adjusted)formerEvent);
 
         protected override Stock RestoreFormerSnapshot(object snapshot) => (Stock)snapshot;
@@ -39,7 +42,7 @@ internal static partial class Inventory
             turn.Persist(new Adjusted(State.LastNumber + 1, command.Quantity), e =>
             {
                 Sender.Tell(e);
-                if (isFirstDeployment && e.Number % 100 == 0)
+                if (e.Number % 100 == 0)
                     SaveSnapshot(State);
             });
         });
