@@ -16,7 +16,7 @@ namespace Akka.Consensus.Transactions;
 /// </example>
 internal sealed class StateFold<TState>
 {
-    private readonly ObjectImprint? _copy;
+    private ObjectImprint? _copy;
 
     /// <param name="first">The state to begin with.</param>
     /// <param name="isProtected">False if the functions change nothing in place, or if nobody else refers to the state.</param>
@@ -26,7 +26,6 @@ internal sealed class StateFold<TState>
         if (!isProtected || ObjectCopy.IsImmutable(first))
             return;
         Copy = ObjectCopy.Of(first);
-        _copy = new ObjectImprint(Copy!, ignoresUnusedLazies: false);
         Original = new ObjectImprint(first!, ignoresUnusedLazies: true);
     }
 
@@ -56,11 +55,7 @@ internal sealed class StateFold<TState>
             return State = function(State, argument);
         Rehearse(function, ObjectCopy.Of(argument));
         if (IsCopyChanged)
-        {
-            OnChangeInPlace?.Invoke();
             return State = Copy;
-        }
-
         try
         {
             return State = function(State, argument);
@@ -71,8 +66,23 @@ internal sealed class StateFold<TState>
         }
     }
 
+    /// <summary>Runs the only function of this fold. That saves the searches for changes whose results would not matter.</summary>
+    /// <param name="function">The function.</param>
+    /// <param name="argument">Its second argument.</param>
+    /// <param name="changesInPlace">Whether the application is known to change its state in place, and so to accept copies.</param>
+    public TState RunOnce(Func<TState, object, TState> function, object argument, bool changesInPlace)
+    {
+        if (Original is null)
+            return function(State, argument);
+        if (changesInPlace)
+            return function(Copy, ObjectCopy.Of(argument));
+        Rehearse(function, ObjectCopy.Of(argument));
+        return IsCopyChanged ? Copy : function(State, argument);
+    }
+
     private void Rehearse(Func<TState, object, TState> function, object argument)
     {
+        _copy ??= new ObjectImprint(Copy!, ignoresUnusedLazies: false);
         try
         {
             Copy = function(Copy, argument);
@@ -87,6 +97,8 @@ internal sealed class StateFold<TState>
         }
 
         FindChanges();
+        if (IsCopyChanged)
+            OnChangeInPlace?.Invoke();
     }
 
     private void FindChanges() => IsCopyChanged = Original!.FindChange() is { } type

@@ -113,7 +113,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     public TState ApplyEvent(TState state, object row, StateFold<TState>? prepared = null)
     {
         NextFold = null;
-        return (prepared ?? Fold(state)).Add(actor.ApplyFormerEvent, row is Tagged tagged ? tagged.Payload : row);
+        return (prepared ?? Fold(state)).RunOnce(actor.ApplyFormerEvent, row is Tagged tagged ? tagged.Payload : row, ChangesInPlace);
     }
 
     public StateFold<TState> Fold(TState state)
