@@ -13,6 +13,7 @@ namespace Akka.Consensus.Tests.Transactions;
 public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
 {
     private const string Retiring = "akka.persistence.journal.retiring";
+    private const string DroppingAll = "akka.persistence.journal.dropping-all";
 
     // In these histories, c is a change of 1, and v an event that the adapter drops.
     [Theory]
@@ -64,10 +65,56 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
 
         Assert.Equal(later + 1, await Actor.Ask<long>("next", Patience));
         await (await PrepareAsync("a", 40))(Vote.Yes);
+        await UntilAsync(HasCheckpointAsync);
+        DeleteSnapshots();
         await AssertHealthyAsync(Converted, later + 41);
         DeleteRows("= 4");
         await StartAsync(Converted);
         Assert.Matches("events are missing", await ChangeAsync(1));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Events_that_are_deleted_during_the_conversion_should_be_discarded_only_with_their_snapshot(bool empties)
+    {
+        await RestartAsync<ConvertedCounter>();
+        await Actor.Ask<long>("next", Patience);
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) => counter.SaveSnapshot(new PayIn("", 1))));
+        await UntilAsync(async () => await LoadSnapshotAsync() is not null);
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, _) =>
+        {
+            counter.DeleteMessages(1);
+            counter.DeleteSnapshots(new SnapshotSelectionCriteria(empties ? 1 : 0));
+        }));
+        await UntilAsync(() => Node.CountEvents(Id) == 0);
+        await (await PrepareAsync("a", 40))(Vote.Yes);
+        if (empties)
+            await UntilAsync(HasCheckpointAsync);
+        DeleteSnapshots();
+
+        await StartAsync(Converted);
+
+        Assert.Matches(empties ? "done" : "events are missing", await ChangeAsync(1));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_adapter_that_drops_the_events_of_transactions_should_be_reported_and_excuse_no_gap(bool hasCheckpoint)
+    {
+        AddJournal(DroppingAll, typeof(Core.IEvent));
+        await StoreAsync(Change(1), Change(40), new PayIn("", 1));
+        if (hasCheckpoint)
+            await StoreSnapshotAsync(1, CheckpointOf(1L));
+
+        await RestartAsync<DroppingCounter>();
+
+        await UntilAsync(() => Problem is not null);
+        Assert.Matches("adapter drops the events of transactions", Problem);
+        await (hasCheckpoint
+            ? Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>("next", Patience))
+            : (Task)Actor.WatchAsync().WaitAsync(Patience));
     }
 
     [Fact]
@@ -83,7 +130,7 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
         });
         await Node.CrashAsync(Actor);
         Node.Execute($"CREATE TRIGGER [{Id}] BEFORE INSERT ON snapshot WHEN new.persistence_id = '{Id}' BEGIN SELECT raise(IGNORE); END");
-        Node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}'");
+        DeleteSnapshots();
 
         await RestartAsync<PruningCounter>();
 
@@ -91,22 +138,25 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
         Assert.Matches("Its first events were deleted", Problem);
     }
 
+    private async Task<bool> HasCheckpointAsync() => (await LoadSnapshotAsync())?.Snapshot is ParticipantCheckpoint;
+
+    private void DeleteSnapshots() => Node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}'");
+
     private Task StoreHistoryAsync(string history)
     {
-        if (!System.Settings.Config.HasPath(Retiring))
-        {
-            System.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString($$"""
-                event-adapters.retire = "{{typeof(Retire).AssemblyQualifiedName}}"
-                event-adapter-bindings { "{{typeof(Viewed).AssemblyQualifiedName}}" = retire }
-                """).WithFallback(System.Settings.Config.GetConfig("akka.persistence.journal.sql")).MoveTo(Retiring));
-        }
-
+        AddJournal(Retiring, typeof(Viewed));
         return StoreAsync([.. history.Select(object (row) => row == 'c' ? Change(1) : new Viewed())]);
     }
 
-    private sealed record Viewed;
+    /// <summary>Another plugin on the same tables.</summary>
+    private void AddJournal(string path, Type dropped) => System.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString($$"""
+        event-adapters.retire = "{{typeof(Retire).AssemblyQualifiedName}}"
+        event-adapter-bindings { "{{dropped.AssemblyQualifiedName}}" = retire }
+        """).WithFallback(System.Settings.Config.GetConfig("akka.persistence.journal.sql")).MoveTo(path));
 
-    private sealed class Retire : IReadEventAdapter
+    internal sealed record Viewed;
+
+    internal sealed class Retire : IReadEventAdapter
     {
         public IEventSequence FromJournal(object evt, string manifest) => EventSequence.Empty;
     }
@@ -115,6 +165,12 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
     {
         public RetiringCounter(string id)
             : base(id) => JournalPluginId = Retiring;
+    }
+
+    private sealed class DroppingCounter : ConvertedCounter
+    {
+        public DroppingCounter(string id)
+            : base(id) => JournalPluginId = DroppingAll;
     }
 
     private class LaterCounter(string id) : ConvertedCounter(id)

@@ -29,8 +29,50 @@ public sealed class MutableCommandSpec : EntitySpec
             turn.Persist(One, _ => till.Reply());
         }));
 
-        Assert.Matches("changed Drawer.Coins itself.*only in ApplyFormerEvent", failure.Message);
+        Assert.Matches("changed Drawer.Coins itself before an event.*only in ApplyFormerEvent", failure.Message);
         Assert.Equal((earlier, earlier), (await BalanceAsync(), Node.CountEvents(Id)));
+    }
+
+    [Fact]
+    public async Task A_change_before_the_command_should_fail_it_too()
+    {
+        await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>(One, Patience));
+
+        Assert.Equal(1, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task An_event_without_an_effect_should_hide_no_change()
+    {
+        await RunAsync((till, turn) => turn.PersistAll<object>([One, "noted"], stored =>
+        {
+            if (stored is PayIn)
+                till.Drawer.Coins.Add(1);
+            else
+                till.Reply();
+        }));
+        await RunAsync((till, turn) =>
+        {
+            till.Drawer.Coins.Add(1);
+            turn.PersistAll<object>(["noted", One], _ => till.Reply());
+        });
+
+        Assert.Equal(2, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task A_change_between_two_events_should_fail_the_second()
+    {
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync((till, turn) =>
+        {
+            turn.Persist("noted", _ => { });
+            till.Drawer.Coins.Add(1);
+            turn.Persist(One, _ => till.Reply());
+        }));
+
+        Assert.Equal(0, await BalanceAsync());
     }
 
     [Fact]
@@ -76,8 +118,8 @@ public sealed class MutableCommandSpec : EntitySpec
             var total = await RunAsync((till, turn) =>
             {
                 (till.Drawer.LastAmount, till.Drawer.Visits) = (1, till.Drawer.Visits + 1);
-                till.Drawer.Label();
-                turn.Persist(new PayIn("", till.Drawer.Total > 0 ? 1 : 0), _ => till.Reply());
+                till.Drawer.Label(till.Drawer.Total);
+                turn.Persist(One, _ => till.Reply());
             });
 
             Assert.Equal(101 * i, total);
@@ -90,10 +132,13 @@ public sealed class MutableCommandSpec : EntitySpec
     {
         [NonSerialized]
         private int _visits;
-        private string? _label;
+        private readonly Dictionary<long, string> _labels = [];
+        private string? _currency;
         private (int Count, long Sum) _summed;
 
         public List<long> Coins { get; } = [];
+
+        public long Tips { get; set; }
 
         public long LastAmount { get; set; }
 
@@ -101,7 +146,7 @@ public sealed class MutableCommandSpec : EntitySpec
 
         public long Total => (_summed = _summed.Count == Coins.Count ? _summed : (Coins.Count, Coins.Sum())).Sum;
 
-        public string Label() => _label ??= "cash";
+        public string Label(long amount) => _labels[amount] = $"{amount} {_currency ??= "EUR"}";
     }
 
     private sealed class Till(string id) : TransactionalActor<Drawer>(new Drawer())
@@ -110,7 +155,7 @@ public sealed class MutableCommandSpec : EntitySpec
 
         public Drawer Drawer => State;
 
-        public void Reply() => Sender.Tell(State.Total);
+        public void Reply() => Sender.Tell(State.Total + State.Tips);
 
         protected override IEnumerable<string> KeysOf(object operation) => [];
 
@@ -122,15 +167,20 @@ public sealed class MutableCommandSpec : EntitySpec
 
         protected override Drawer ApplyFormerEvent(Drawer state, object formerEvent)
         {
-            state.Coins.Add(state.LastAmount = ((PayIn)formerEvent).Amount);
+            if (formerEvent is PayIn paid)
+                state.Coins.Add(state.LastAmount = paid.Amount);
             return state;
         }
 
         protected override void OnMessage(object message)
         {
             if (message is "tip")
-                State.Coins.Add(100);
-            if (message is Action<Till, ICommandTurn> handler)
+                State.Tips += 100;
+            if (message is PayIn early)
+                State.Coins.Add(early.Amount);
+            if (message is PayIn)
+                RunCommand(turn => turn.Persist(message, _ => Reply()));
+            else if (message is Action<Till, ICommandTurn> handler)
                 RunCommand(turn => handler(this, turn));
             else if (message is not ISnapshotResponse)
                 Reply();

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
@@ -80,6 +81,17 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
         await StartAsync(Converted);
 
         await AssertStopsAsync("cannot recover");
+    }
+
+    [Fact]
+    public async Task A_journal_that_fails_with_an_unknown_exception_should_not_pass_for_an_unreadable_event()
+    {
+        System.Settings.InjectTopLevelFallback($"{FlakyJournal.Id}.class = \"{typeof(FlakyJournal).AssemblyQualifiedName}\"");
+        await StoreSnapshotAsync(1, new PayIn("", 1));
+
+        await RestartAsync<OnFlakyJournal>();
+
+        await AssertStopsAsync("cannot recover. No connection is free");
     }
 
     [Fact]
@@ -200,6 +212,23 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     {
         Assert.IsType<Committed>(await Node.Begin(new() { Id = Id }, (Actor, new Move("change", 2))).ExecuteAsync(Patience));
         await UntilAsync(async () => await ChangeAsync(0) == "done");
+    }
+
+    private sealed class FlakyJournal : MemoryJournal
+    {
+        public const string Id = "akka.persistence.journal.flaky";
+
+        private int _reads;
+
+        public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr,
+            CancellationToken cancellationToken) =>
+            ++_reads <= 2 ? throw new InvalidOperationException("No connection is free.") : Task.FromResult(1L);
+    }
+
+    private sealed class OnFlakyJournal : ConvertedCounter
+    {
+        public OnFlakyJournal(string id)
+            : base(id) => JournalPluginId = FlakyJournal.Id;
     }
 
     private sealed class WithTimers(string id) : Entity<long>(id, Sum), IWithTimers

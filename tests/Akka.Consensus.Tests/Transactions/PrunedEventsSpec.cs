@@ -38,9 +38,12 @@ public sealed class PrunedEventsSpec(PrunedEventsSpec.Pruning pruning) : IClassF
     [Theory]
     [InlineData("paused", false)]
     [InlineData("forgotten", true)]
+    [InlineData("retired", true)]
     public async Task A_former_instance_should_not_write_in_place_of_a_deleted_event(string id, bool isRunning)
     {
         await AskAsync<string>(id, new Move("a", 1));
+        if (id == "retired")
+            await Node.System.ActorOf(Props.Create<JournalWriterActor>(id)).Ask<string>(new HarmlessGapsSpec.Viewed(), Patience);
 
         // An actor with a fixed address deletes its events without waiting.
         var successor = Node.System.ActorOf(Sum.PropsOf(id));
@@ -115,7 +118,14 @@ public sealed class PrunedEventsSpec(PrunedEventsSpec.Pruning pruning) : IClassF
     {
         public Pruning() => Node = new()
         {
-            Hocon = "akka.consensus.transactions.prune-events-after = 1d, akka.persistence.journal.sql.replay-filter.mode = off",
+            Hocon = $$"""
+                akka.consensus.transactions.prune-events-after = 1d
+                akka.persistence.journal.sql {
+                  replay-filter.mode = off
+                  event-adapters.retire = "{{typeof(HarmlessGapsSpec.Retire).AssemblyQualifiedName}}"
+                  event-adapter-bindings { "{{typeof(HarmlessGapsSpec.Viewed).AssemblyQualifiedName}}" = retire }
+                }
+                """,
             Setup = new PruningClockSetup(Time),
         };
 

@@ -128,10 +128,14 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     public void Written(TransactionId? id)
     {
         Invariant.Require(_pending.TryPeek(out var oldest) && oldest.Id == id, "Each pending write has one state, in the journal's order.");
-        State = _pending.Dequeue().State;
+        _pending.Dequeue();
+        State = IsWriting ? oldest.State : Latest;
         if (id is { } decided)
             role.Keys.Release(decided);
     }
+
+    /// <summary>Replaces the latest state, which the application has changed in place, with a copy from before that change.</summary>
+    public void Correct(TState latest) => (Latest, State) = (latest, IsWriting ? State : latest);
 
     /// <summary>In recovery: continues with the state of a snapshot, or with that after another actor's event.</summary>
     public void Restore(TState state)

@@ -1,4 +1,5 @@
 using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;
@@ -16,6 +17,9 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// </summary>
     public bool IsInCallback { get; set; } = true;
 
+    /// <summary>The events up to this number were deleted since the recovery, and no snapshot replaces them.</summary>
+    public long DiscardedUpTo { get; set; }
+
     /// <summary>Whether this is the oldest row that is being written, and not one of the application's Persist.</summary>
     public bool Awaits(object row) => _rows.TryPeek(out var oldest) && ReferenceEquals(oldest, row);
 
@@ -25,10 +29,15 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// <summary>Writes an event of the role, or a change.</summary>
     public void Store(object row, Action? done)
     {
-        var first = recovery.FirstRow;
+        var discarded = recovery.HasTransactions ? 0 : Math.Max(recovery.DiscardedUpTo, DiscardedUpTo);
         recovery.Stored(isOfCommand: false);
-        if (first is not null)
-            Store(first, done: null);
+        if (discarded > 0)
+        {
+            // Before a participant's row, a gap would count as a loss. And a deletion may have left its events' effects in the state.
+            Store(new ParticipantStarted { DiscardedUpTo = discarded }, done: null);
+            snapshots.Hasten();
+        }
+
         var written = Begin(row, done);
         actor.PersistAsync(row, _ => written());
     }

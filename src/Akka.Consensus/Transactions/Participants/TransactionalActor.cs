@@ -55,7 +55,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Reports);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
-        _guard = new StateGuard<TState>(_core, code, Problems, GetType().Name);
+        _guard = new StateGuard<TState>(this, _core, code, Problems);
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Problems);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
             new CommandEvents<TState>(_core, _guard, OwnJournal, _ownEvents), OwnJournal, Reports);
@@ -65,7 +65,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
-    protected TState State => _argument.IsSet ? _argument.State : _guard.Read();
+    protected TState State => _argument.IsSet ? _argument.State : _guard.Expose();
 
     /// <summary>
     /// Whether <see cref="Check"/> or <see cref="Apply"/> may change the state in place. Return false to save the copies of a large state

@@ -39,11 +39,12 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, StateGuard<
             RunOpen(stored, (TEvent)row, isCallback: true);
         });
         checks.FindOverlookedPersist(core.State);
+        guard.Watch();
     }
 
     private void RunOpen<T>(Action<T> action, T argument, bool isCallback)
     {
-        guard.IsInTurn = true;
+        guard.Enter();
         try
         {
             action(argument);
@@ -52,7 +53,7 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, StateGuard<
         }
         finally
         {
-            guard.IsInTurn = false;
+            guard.Leave();
         }
     }
 }

@@ -4,7 +4,6 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Persistence;
-using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
 
@@ -12,6 +11,8 @@ namespace Akka.Consensus.Transactions;
 internal sealed class ParticipantRecovery
 {
     private const string AcceptKey = "akka.consensus.transactions.accept-missing-events";
+
+    private const string DroppedRows = "An event adapter drops the events of transactions. Bind it only to your own types.";
 
     // A recovery is long if it reads the events of so many snapshot intervals.
     private const int LongRecovery = 10;
@@ -22,6 +23,7 @@ internal sealed class ParticipantRecovery
     private readonly VoteOwners _owners;
     private readonly ConsensusSettings _settings;
     private readonly ReplayCheck _replay;
+    private readonly JournalAdapters _adapters;
     private readonly JournalScan _scan;
     private readonly SnapshotSearch _search;
     private RecoveryResult _result = RecoveryResult.KeepsEvents;
@@ -34,6 +36,7 @@ internal sealed class ParticipantRecovery
     {
         (_system, _actor, _role, _owners, _settings) = (context.System, actor, role, owners, settings);
         _replay = new ReplayCheck(role);
+        _adapters = new JournalAdapters(_system, actor);
         _scan = new JournalScan(context, actor);
         _search = new SnapshotSearch(actor, _scan, () => Entity?.AppliesFormerEvents != false);
     }
@@ -55,10 +58,8 @@ internal sealed class ParticipantRecovery
             + "akka.consensus.transactions.prune-events-after."
         : _result.Problem ?? SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId);
 
-    /// <summary>The row that must precede the participant's first own row; null if none is needed.</summary>
-    public ParticipantStarted? FirstRow => !HasTransactions && _result.Problem is null && _replay.FirstGap is { } gap
-        ? new ParticipantStarted { DiscardedUpTo = gap.Last }
-        : null;
+    /// <summary>The events up to this number were missing from the application's history, and the state does without them.</summary>
+    public long DiscardedUpTo => _result.Problem is null ? _replay.FirstGap?.Last ?? 0 : 0;
 
     /// <summary>Whether the stores have anything that only a participant can read.</summary>
     public bool HasTransactions { get => field || _replay.HasOwnHistory; private set; }
@@ -128,7 +129,8 @@ internal sealed class ParticipantRecovery
         _replay.Reach(_actor.LastSequenceNr);
         _hasFormerHistory = _actor.LastSequenceNr > 0;
         var ofWriters = _replay.Duplicate is { } duplicate ? RecoveryResult.Doubtful(duplicate) : RecoveryResult.Sound;
-        _result = JudgeLoss().And(Entity?.Complete() ?? RecoveryResult.Sound).And(ofWriters).And(JudgeSetup());
+        var ofAdapters = HasSkippedNumbers && _adapters.DropsOwnRows ? RecoveryResult.PartlyRead(DroppedRows) : RecoveryResult.Sound;
+        _result = ofAdapters.And(JudgeLoss()).And(Entity?.Complete() ?? RecoveryResult.Sound).And(ofWriters).And(JudgeSetup());
         if (!_result.MayVote)
             Entity!.RefuseWork("Some of its events are missing, so its state may be wrong. The health check has the remedy.");
         if (IsConverting && _rowsRead / LongRecovery >= _settings.ParticipantSnapshotInterval)
@@ -167,20 +169,13 @@ internal sealed class ParticipantRecovery
     {
         var last = _actor.LastSequenceNr;
         _replay.Reach(Math.Max(last, end.HighestSequenceNr));
-        if ((FindLostBeginning() is null ? _replay.LaterGap : _replay.FirstGap) is not { First: var first } || !HasReadAdapters())
+        if ((FindLostBeginning() is null ? _replay.LaterGap : _replay.FirstGap) is not { First: var first } || !_adapters.MayDropEvents)
             return end;
 
         // Only the highest number vouches for the rows after the last event. The next event makes them countable.
         _hasAllRows = first <= last || HasTransactions;
         return first > last ? end : _scan.Begin((first, last, last - first), read => _hasAllRows &= read.SequenceNr < last,
             failure => failure is null ? end : new ReplayMessagesFailure(failure));
-    }
-
-    private bool HasReadAdapters()
-    {
-        var config = _system.Settings.Config;
-        return config.GetConfig($"{OperationAdapters.JournalOf(_actor, config)}.event-adapters")?.AsEnumerable()
-            .Any(adapter => Type.GetType(adapter.Value.GetString())?.IsAssignableTo(typeof(IReadEventAdapter)) == true) == true;
     }
 
     private RecoveryResult JudgeLoss()
@@ -230,7 +225,7 @@ internal sealed class ParticipantRecovery
     {
         var prunes = !Entity!.KeepsEvents && (_role.StableName is null || _settings.PruneEventsAfter is not null);
         return Entity.AppliesFormerEvents && !HasTransactions && _actor.SnapshotPluginId != SnapshotStores.None
-            && !(prunes && _replay.Count >= _settings.ParticipantSnapshotInterval);
+            && !_adapters.DropsOwnRows && !(prunes && _replay.Count >= _settings.ParticipantSnapshotInterval);
     }
 
     private RecoveryResult JudgeSetup()

@@ -12,6 +12,10 @@ namespace Akka.Consensus.Transactions;
 internal sealed class StoreRequests(IActorRef self, Eventsourced actor, ParticipantRecovery recovery, CheckpointWriter checkpoints,
     ParticipantJournal journal, ParticipantProblems problems)
 {
+    // During a conversion: the newest snapshot, if a request has changed that, and the last deleted event.
+    private long? _formerSnapshot;
+    private long _deleted;
+
     private long Newest => checkpoints.Plan.Durable;
 
     /// <param name="snapshot">The application's snapshot, which lacks the votes and ids.</param>
@@ -20,17 +24,26 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
     {
         var isConverting = Begin();
         if ((problem ?? recovery.UnreadData) is { } reason)
+        {
             Reply(checkpoints.FailureOf(reason));
+        }
         else if (isConverting)
+        {
+            Track(newest: actor.SnapshotSequenceNr);
             actor.SaveSnapshot(snapshot);
+        }
         else
+        {
             checkpoints.Request(Reply);
+        }
     }
 
     public void DeleteMessages(long upTo)
     {
         var isConverting = Begin();
         upTo = upTo == long.MaxValue ? actor.LastSequenceNr : upTo;
+        if (isConverting && upTo <= actor.LastSequenceNr)
+            Track(deleted: upTo);
         if ((isConverting ? recovery.UnreadData : recovery.NeedForEvents) is { } need)
             Refuse(need);
         else if (isConverting || upTo > actor.LastSequenceNr) // Akka refuses the latter
@@ -57,17 +70,30 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
         }
     }
 
-    public void DeleteSnapshots(SnapshotSelectionCriteria criteria) => actor.DeleteSnapshots(Begin() || criteria.MaxSequenceNr < Newest
-        ? criteria
-        : new SnapshotSelectionCriteria(Newest - 1, criteria.MaxTimeStamp, criteria.MinSequenceNr, criteria.MinTimestamp));
+    public void DeleteSnapshots(SnapshotSelectionCriteria criteria)
+    {
+        if (criteria.MaxSequenceNr >= (_formerSnapshot ?? Newest))
+            Track(newest: 0);
+        actor.DeleteSnapshots(Begin() || criteria.MaxSequenceNr < Newest
+            ? criteria
+            : new SnapshotSelectionCriteria(Newest - 1, criteria.MaxTimeStamp, criteria.MinSequenceNr, criteria.MinTimestamp));
+    }
 
     public void DeleteSnapshot(long sequenceNr)
     {
+        if (sequenceNr == (_formerSnapshot ?? Newest))
+            Track(newest: 0);
         if (Begin() || sequenceNr < Newest)
             actor.DeleteSnapshot(sequenceNr);
         else
             Reply(new DeleteSnapshotFailure(new(actor.SnapshotterId, sequenceNr, DateTime.UtcNow), new InvalidOperationException(
                 "Recovery needs the newest snapshot, which has the votes and ids. Delete only earlier ones.")));
+    }
+
+    private void Track(long? newest = null, long deleted = 0)
+    {
+        (_formerSnapshot, _deleted) = (newest ?? _formerSnapshot, Math.Max(_deleted, deleted));
+        journal.DiscardedUpTo = _deleted > (_formerSnapshot ?? Newest) && recovery.UnreadData is null ? _deleted : 0;
     }
 
     /// <summary>An application that has made no request expects no response, such as one to the instance before a restart.</summary>
