@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
@@ -14,7 +15,7 @@ public sealed partial class PostgresParticipantSpec
     [InlineData(10, Vote.Yes, 101)]
     [InlineData(2, Vote.No, 100)]
     [InlineData(1, Vote.Yes, 101)]
-    public async Task A_decision_should_not_wait_for_an_exhausted_pool(int poolSize, Vote other, long expected)
+    public async Task A_decision_should_pass_an_exhausted_pool_and_leave_no_connection_beside_it(int poolSize, Vote other, long expected)
     {
         var bank = Bank($"Maximum Pool Size={poolSize}");
         var gate = await PrepareBehindGateAsync(bank, bank.Start());
@@ -24,29 +25,49 @@ public sealed partial class PostgresParticipantSpec
 
         await AssertAsync(bank, expected);
         await Task.WhenAll(requests);
+        await UntilAsync(() => (long)bank.Execute($"SELECT count(*) FROM {OtherSessions}")! == poolSize);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task The_application_should_get_every_connection_of_a_pool_that_exactly_fits_a_limit(int poolSize)
+    {
+        var user = $"shop_{poolSize}";
+        var bank = Bank($"Username={user};Maximum Pool Size={poolSize}");
+        bank.Execute($"CREATE ROLE {user} LOGIN CONNECTION LIMIT {poolSize}");
+        bank.Execute($"GRANT ALL ON SCHEMA public TO {user}; GRANT ALL ON accounts TO {user}");
+        Assert.IsType<Committed>(await node.CommitAsync((bank.Start(), new Move("ada", 1))));
+        await AssertAsync(bank, 101);
+
+        await TakeAsync(poolSize);
+
+        async Task TakeAsync(int connections)
+        {
+            await using var taken = await bank.Source.OpenConnectionAsync();
+            if (connections > 1)
+                await TakeAsync(connections - 1);
+        }
     }
 
     [Fact]
-    public async Task A_connection_that_the_server_has_closed_should_be_replaced_despite_an_exhausted_pool()
+    public async Task A_connection_that_the_server_has_closed_should_be_replaced()
     {
         var bank = Bank("Maximum Pool Size=2");
         var gate = await PrepareBehindGateAsync(bank, bank.Start());
-        var requests = await ExhaustPoolAsync(bank, 2);
 
         bank.Execute($"SELECT pg_terminate_backend(pid) FROM {OtherSessions} AND state = 'idle'");
         gate.Tell(Vote.Yes);
 
         await AssertAsync(bank, 101);
-        await Task.WhenAll(requests);
     }
 
     [Fact]
-    public async Task A_half_open_connection_should_be_replaced_despite_an_exhausted_pool()
+    public async Task A_half_open_connection_should_be_replaced()
     {
         await using var proxy = new TcpProxy(server.Port);
         var bank = Bank($"Port={proxy.Port};Maximum Pool Size=1;Command Timeout=5;Cancellation Timeout=-1");
         var gate = await PrepareBehindGateAsync(bank, bank.Start());
-        await using var taken = await bank.Source.OpenConnectionAsync();
 
         proxy.FreezeOpen();
         gate.Tell(Vote.Yes);

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Akka.Consensus.Transactions.Postgres;
 
-/// <summary>Gives an <c>NpgsqlDataSource</c> a second connection pool.</summary>
+/// <summary>Lets an <c>NpgsqlDataSource</c> connect outside its pool.</summary>
 /// <remarks>
 /// Npgsql has no public API for this. Its connection string lacks the password, and <c>CloneWith</c> skips the connection initializer,
 /// which may set the role or the search path. So this class passes the internal configuration to a new data source, as Npgsql itself does
@@ -14,13 +14,13 @@ internal static class NpgsqlPools
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
     private const string SessionTarget = "Target Session Attributes";
 
-    /// <summary>Creates a data source that connects like the given one, and does not close its last connection for being idle.</summary>
+    /// <summary>Creates a data source that connects like the given one, and has no pool.</summary>
     /// <returns>Null for a data source of another kind, or of a version of Npgsql with other internals.</returns>
-    public static DbDataSource? TryCopy(DbDataSource source, int size)
+    public static DbDataSource? TryCopy(DbDataSource source)
     {
         var type = source.GetType();
         var hasSeveralHosts = type.Name.Contains("MultiHost", StringComparison.Ordinal);
-        if (type.Assembly.GetType(hasSeveralHosts ? "Npgsql.NpgsqlMultiHostDataSource" : "Npgsql.PoolingDataSource") is not { } pool
+        if (type.Assembly.GetType(hasSeveralHosts ? "Npgsql.NpgsqlMultiHostDataSource" : "Npgsql.UnpooledDataSource") is not { } kind
             || type.GetProperty("Settings", Members)?.GetValue(source) is not DbConnectionStringBuilder given
             || type.GetProperty("Configuration", Members)?.GetValue(source) is not { } configuration)
             return null;
@@ -32,10 +32,8 @@ internal static class NpgsqlPools
                 settings[SessionTarget] = target; // WithTargetSession leaves it out of the connection string
             if (settings.ContainsKey("Multiplexing"))
                 settings["Multiplexing"] = false;
-            settings["Pooling"] = true;
-            settings["Minimum Pool Size"] = 1;
-            settings["Maximum Pool Size"] = size;
-            return (DbDataSource)Create(pool, settings, configuration);
+            settings["Pooling"] = false;
+            return (DbDataSource)Create(kind, settings, configuration);
         }
         catch (Exception changed) when (changed is MissingMethodException or TargetInvocationException or ArgumentException)
         {
@@ -52,5 +50,5 @@ internal static class NpgsqlPools
     }
 
     private static object Create(Type type, params object[] arguments) =>
-        Activator.CreateInstance(type, Members | BindingFlags.OptionalParamBinding, binder: null, arguments, culture: null)!;
+        Activator.CreateInstance(type, Members, binder: null, arguments, culture: null)!;
 }

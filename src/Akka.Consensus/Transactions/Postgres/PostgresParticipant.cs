@@ -39,14 +39,10 @@ internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperati
 /// operation, the participant votes no and says so. An operation may begin with <c>SET TRANSACTION ISOLATION LEVEL</c>, and may take
 /// another role with <c>SET LOCAL ROLE</c>.
 /// </para>
-/// <para>
-/// Operations use up to 16 connections of the data source. For decisions, the participant opens up to 4 more, outside that pool. Tested
-/// with Npgsql on PostgreSQL 15.
-/// </para>
-/// <para>The connections for decisions have the data source's settings, password provider and connection initializer. One that stops
-/// responding is replaced after the <c>Command Timeout</c>. If the server refuses the first of them, or if the data source is not an
-/// <c>NpgsqlDataSource</c> of Npgsql 8 to 10, the participant warns and uses the application's pool. An exhausted pool then blocks
-/// decisions.</para>
+/// <para>Operations use up to 16 connections of the data source, and decisions up to 4. Tested with Npgsql on PostgreSQL 15.</para>
+/// <para>A decision that has waited 250 ms for the pool also tries an extra connection, and closes it after its statement. That has the
+/// data source's settings, password provider and connection initializer. If the server refuses it, or if the data source is not an
+/// <c>NpgsqlDataSource</c> of Npgsql 8 to 10, the participant warns, and the decision keeps waiting for the pool.</para>
 /// <para>Replicate the database synchronously, or a failover can lose a prepared transaction. The participant cannot notice that loss after
 /// it has sent <c>COMMIT PREPARED</c>, or if it restarts between the decision and that statement.</para>
 /// </remarks>
@@ -54,7 +50,8 @@ internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperati
     Justification = "Nothing has a timer, or is waited for by its handle; and what is under way may outlive the actor.")]
 public sealed partial class PostgresParticipant : ParticipantActor
 {
-    internal const int MaxPreparing = 16;
+    private const int MaxPreparing = 16;
+    private const int MaxEnding = 4;
     private const int MaxReasonLength = 500;
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
@@ -63,7 +60,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LogLimit _logLimit = LogLimit.Of(Context.System);
-    private readonly ReservedPool _reserved;
+    private readonly DecisionConnections _decisions;
     private readonly SqlOperation _execute;
     private readonly PreparedTransactions _prepared;
     private readonly Dictionary<TransactionId, CancellationTokenSource> _preparing = [];
@@ -71,6 +68,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private readonly HashSet<string> _undoing = [];
     private readonly HashSet<string> _mustBePrepared = [];
     private readonly SemaphoreSlim _preparers = new(MaxPreparing);
+    private readonly SemaphoreSlim _enders = new(MaxEnding);
     private readonly CancellationTokenSource _stopping = new();
     private bool _hasBegun;
 
@@ -84,9 +82,9 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private PostgresParticipant(string persistenceId, DbDataSource database, SqlOperation execute)
     {
         PersistenceId = persistenceId;
-        _reserved = new ReservedPool(database, WarnOfSharedPool);
+        _decisions = new DecisionConnections(database, WarnOfExhaustedPool);
         _execute = execute;
-        _prepared = new PreparedTransactions(database, _reserved, persistenceId);
+        _prepared = new PreparedTransactions(database, _decisions, persistenceId);
         OwnRecovery.State = _incarnations;
     }
 
@@ -143,7 +141,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         InBackground(() => UntilDoneAsync("begin", async () =>
         {
             await _prepared.BeginIncarnationAsync(_stopping.Token).ConfigureAwait(false);
-            return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_reserved, _stopping.Token).ConfigureAwait(false),
+            return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_decisions, _stopping.Token).ConfigureAwait(false),
                 Found: await _prepared.ListAsync(_stopping.Token).ConfigureAwait(false));
         }), begun => ConfirmJournal(begun.Found, () =>
         {
@@ -219,7 +217,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         foreach (var abort in _preparing.Values)
             _ = abort.CancelAsync();
         _ = _stopping.CancelAsync();
-        _reserved.Dispose();
+        _decisions.Dispose();
         SetOrphans([]);
         base.PostStop();
     }
@@ -356,10 +354,11 @@ public sealed partial class PostgresParticipant : ParticipantActor
         });
     }
 
-    private void WarnOfSharedPool(string advice)
+    private void WarnOfExhaustedPool(string cause)
     {
-        if (_logLimit.TryPass("shared pool", PersistenceId))
-            _log.Warning("{0} has no reserved connection, so an exhausted pool can block its commits. {1}", PersistenceId, advice);
+        if (_logLimit.TryPass("exhausted pool", PersistenceId))
+            _log.Warning("{0} is waiting for the application's pool, and cannot open an extra connection. Its commits may be delayed. "
+                + "Leave a connection free on the server, and pass an NpgsqlDataSource of Npgsql 8 to 10. {1}", PersistenceId, cause);
     }
 
     private void ReportMissing(string transaction)
@@ -398,6 +397,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     {
         for (var wait = MinWait; ; wait = wait * 2 < MaxWait ? wait * 2 : MaxWait)
         {
+            await _enders.WaitAsync(_stopping.Token).ConfigureAwait(false);
             try
             {
                 return await action().ConfigureAwait(false);
@@ -406,6 +406,10 @@ public sealed partial class PostgresParticipant : ParticipantActor
             {
                 if (_logLimit.TryPass("failed statement", PersistenceId))
                     _log.Warning("{0} could not {1}, and will retry in {2} s: {3}", PersistenceId, what, wait.TotalSeconds, away.Message);
+            }
+            finally
+            {
+                _enders.Release();
             }
 
             await Task.Delay(wait, _stopping.Token).ConfigureAwait(false);

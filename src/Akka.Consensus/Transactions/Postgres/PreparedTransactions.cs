@@ -36,9 +36,9 @@ internal readonly record struct Preparation(string? Refusal, bool MayBeLeft, Abo
 /// </para>
 /// </remarks>
 /// <param name="shared">The connections for operations, which may wait for the rows of a prepared transaction.</param>
-/// <param name="reserved">The connections for all other statements.</param>
+/// <param name="decisions">The connections for all other statements.</param>
 /// <param name="participant">The participant's persistence id.</param>
-internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource reserved, string participant)
+internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource decisions, string participant)
 {
     public const string Superseded = "another life of this participant has begun";
 
@@ -98,7 +98,7 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource res
     /// <exception cref="InvalidOperationException">The connection does not keep its session.</exception>
     public async Task BeginIncarnationAsync(CancellationToken cancellation)
     {
-        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             if (await ScalarAsync(connection, "SELECT to_regclass('akka_consensus_participant')::text",
@@ -177,7 +177,7 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource res
     /// <exception cref="DbException">The database cannot be reached.</exception>
     public async Task<bool> HasSuccessorAsync(CancellationToken cancellation)
     {
-        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
             return await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
     }
@@ -299,7 +299,7 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource res
     /// <exception cref="DbException">The database cannot be reached, or cannot do it now.</exception>
     public async Task<bool> EndAsync(string name, Decision decision, CancellationToken cancellation)
     {
-        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             try
@@ -319,7 +319,7 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource res
     /// <exception cref="DbException">The database cannot be reached.</exception>
     public async Task<bool> IsMissingAsync(string name, CancellationToken cancellation)
     {
-        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             var find = $"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'";
@@ -332,7 +332,7 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource res
     /// <exception cref="DbException">The database cannot be reached.</exception>
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation)
     {
-        var connection = await reserved.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             var found = await ScalarAsync(connection,
@@ -363,7 +363,7 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource res
         _ => failure.Message,
     };
 
-    private static async Task<object?> ScalarAsync(DbConnection connection, string sql, CancellationToken cancellation)
+    public static async Task<object?> ScalarAsync(DbConnection connection, string sql, CancellationToken cancellation)
     {
         var command = connection.CreateCommand();
         await using (command.ConfigureAwait(false))
