@@ -16,8 +16,8 @@ public static class SafeStopExtensions
     /// learners needs it less, because a voter hands its vote to one anyway. SIGINT ends the delay.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="timeout">The longest delay, at most one day. <c>HostOptions.ShutdownTimeout</c> is raised by as much, but workers do
-    /// not get that time.</param>
+    /// <param name="timeout">The longest delay, at most one day. <c>HostOptions.ShutdownTimeout</c> is raised by as much. Workers get that
+    /// time too, unless this member is downed or its voter has failed.</param>
     /// <exception cref="ArgumentOutOfRangeException">The timeout is negative, or longer than a day.</exception>
     public static IServiceCollection AddConsensusSafeStop(this IServiceCollection services, TimeSpan timeout)
     {

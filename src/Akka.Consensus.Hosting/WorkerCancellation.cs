@@ -7,11 +7,14 @@ namespace Akka.Consensus.Hosting;
 /// up the time of the next.
 /// </summary>
 /// <param name="timeout">The time that the workers have to end.</param>
-internal sealed class WorkerCancellation(TimeSpan timeout)
+/// <param name="shortTimeout">That time after <see cref="Hurry"/>, also counted from the cancellation.</param>
+internal sealed class WorkerCancellation(TimeSpan timeout, TimeSpan shortTimeout)
 {
     // A source runs its callbacks in turn, and a worker's callback may block. So each worker has its own.
     private readonly ConcurrentQueue<CancellationTokenSource> _sources = [];
-    private readonly Lazy<Task> _deadline = new(() => Task.Delay(timeout));
+    private readonly TaskCompletionSource _hurried = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _gate = new();
+    private Task? _deadline;
 
     public CancellationTokenSource Add()
     {
@@ -20,11 +23,15 @@ internal sealed class WorkerCancellation(TimeSpan timeout)
         return source;
     }
 
+    /// <summary>Shortens the timeout, before or during the shutdown.</summary>
+    public void Hurry() => _hurried.TrySetResult();
+
     /// <returns>A task that completes when the timeout has passed since the first call.</returns>
     public Task CancelAll()
     {
         foreach (var source in _sources)
             _ = source.CancelAsync();
-        return _deadline.Value;
+        lock (_gate)
+            return _deadline ??= Task.WhenAny(Task.Delay(timeout), Task.WhenAll(Task.Delay(shortTimeout), _hurried.Task));
     }
 }

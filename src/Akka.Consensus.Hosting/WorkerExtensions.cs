@@ -51,7 +51,8 @@ public static class WorkerExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentException.ThrowIfNullOrEmpty(name);
         services.AddReplicatedLocks().TryAddScoped<TWorker>();
-        services.TryAddSingleton(provider => new WorkerCancellation(RaisedTimeout.WithoutSafeStop(provider)));
+        services.TryAddSingleton(provider =>
+            new WorkerCancellation(RaisedTimeout.WithSafeStop(provider), RaisedTimeout.WithoutSafeStop(provider)));
 
         // AddHostedService would keep only the first service of this type.
         return services.AddSingleton<IHostedService>(provider => new WorkerService(name, provider.GetRequiredService<IReplicatedLocks>,

@@ -39,6 +39,7 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
         if (locks is ReplicatedLocks { System: { } system } ofSystem)
         {
             ofSystem.Shutdown.KeepOpenUntil(() => _running);
+            WorkerShutdown.HurryIfNodeEnds(system, cancellation);
             WorkerShutdown.Register(system, () => StoppingAsync(CancellationToken.None), _isInWorker);
         }
 

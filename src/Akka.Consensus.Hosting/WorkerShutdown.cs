@@ -5,6 +5,17 @@ namespace Akka.Consensus.Hosting;
 /// <summary>Stops a worker in a shutdown that Akka begins. The host learns of that only after the session has been closed.</summary>
 internal static class WorkerShutdown
 {
+    /// <summary>A downed member or a failed voter is of no use until its restart, which a stuck worker must not delay for long.</summary>
+    public static void HurryIfNodeEnds(ActorSystem system, WorkerCancellation cancellation)
+    {
+        if (!system.Settings.HasCluster)
+            return;
+
+        // A member that leaves gracefully is removed only after its workers have ended.
+        Cluster.Cluster.Get(system).RegisterOnMemberRemoved(cancellation.Hurry);
+        Consensus.Get(system).Failed.ContinueWith(_ => cancellation.Hurry(), TaskScheduler.Default);
+    }
+
     /// <param name="system">The ActorSystem whose session holds the worker's lock.</param>
     /// <param name="stop">Cancels the worker, and waits until it has ended or its time is up. Never throws.</param>
     /// <param name="isInWorker">True in the worker's own flow of control.</param>

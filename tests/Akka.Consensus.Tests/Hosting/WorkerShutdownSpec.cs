@@ -21,14 +21,18 @@ public sealed class WorkerShutdownSpec
     private readonly Worker _worker = new();
 
     [Theory]
-    [InlineData("host")]
-    [InlineData("leave")]
-    [InlineData("down")]
-    [InlineData("terminate")]
-    [InlineData("coordinated")]
-    public async Task A_worker_should_keep_its_lock_until_it_has_ended_also_beyond_the_timeouts_of_the_phases(string how)
+    [InlineData("host", false)]
+    [InlineData("leave", false)]
+    [InlineData("down", false)]
+    [InlineData("terminate", false)]
+    [InlineData("coordinated", false)]
+    [InlineData("host", true)]
+    [InlineData("leave", true)]
+    [InlineData("terminate", true)]
+    [InlineData("coordinated", true)]
+    public async Task A_worker_should_keep_its_lock_until_it_has_ended_also_beyond_the_timeouts_of_the_phases(string how, bool bySafeStop)
     {
-        using var host = await StartAsync(ShortPhases, Timeout.InfiniteTimeSpan);
+        using var host = bySafeStop ? await StartWithSafeStopAsync(ShortPhases) : await StartAsync(ShortPhases, Timeout.InfiniteTimeSpan);
         var (system, term) = (host.System(), await _worker.Term.Task.WaitAsync(Patience));
 
         var stopping = StopAsync(host, how);
@@ -64,21 +68,30 @@ public sealed class WorkerShutdownSpec
     }
 
     [Theory]
-    [InlineData("host")]
     [InlineData("down")]
+    [InlineData("host")]
     [InlineData("terminate")]
-    public async Task A_stuck_worker_should_not_get_the_time_of_a_safe_stop(string how)
+    public async Task A_downed_member_should_not_give_a_stuck_worker_the_time_of_a_safe_stop_however_its_stop_began(string how)
     {
-        using var host = await StartAsync("akka.consensus.client.leave-timeout = 200ms", TimeSpan.FromMilliseconds(50),
-            services => services.AddConsensusSafeStop(TimeSpan.FromHours(1)));
+        using var host = await StartWithSafeStopAsync("akka.consensus.client.leave-timeout = 200ms");
+        var cluster = Cluster.Cluster.Get(host.System());
         await _worker.Term.Task.WaitAsync(Patience);
 
-        var stopped = Task.WhenAll(StopAsync(host, how), host.System().WhenTerminated).WaitAsync(Patience);
+        var stopped = Task.WhenAll(StopAsync(host, how), cluster.System.WhenTerminated);
+        await _worker.Cancelled.Task.WaitAsync(Patience);
+        cluster.Down(cluster.SelfAddress);
 
-        // Disposing of the host would wait for the worker too.
-        await stopped.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        _worker.MayEnd.SetResult();
-        await stopped;
+        await UntilStoppedAsync(stopped);
+    }
+
+    [Fact]
+    public async Task A_failed_voter_should_not_give_a_stuck_worker_the_time_of_a_safe_stop()
+    {
+        using var host = await StartWithSafeStopAsync("akka.consensus.client.leave-timeout = 200ms");
+        await _worker.Term.Task.WaitAsync(Patience);
+        Consensus.Get(host.System()).Fail("Its journal is damaged.");
+
+        await UntilStoppedAsync(host.StopAsync());
     }
 
     [Theory]
@@ -86,7 +99,7 @@ public sealed class WorkerShutdownSpec
     [InlineData(30, 2, null, 30)]
     [InlineData(0, 1, null, 0)]
     [InlineData(30, 1, 70, 70)]
-    public void The_workers_should_have_the_timeout_that_the_application_has_set(int given, int safeStops, int? replaced, int expected)
+    public void A_downed_member_should_have_the_timeout_that_the_application_has_set(int given, int safeStops, int? replaced, int expected)
     {
         var services = new ServiceCollection().AddLeaderWorker<Worker>("lead");
         for (var i = 0; i < safeStops; i++)
@@ -144,6 +157,23 @@ public sealed class WorkerShutdownSpec
             _ => CoordinatedShutdown.Get(cluster.System).Run(CoordinatedShutdown.UnknownReason.Instance),
         };
     }
+
+    private async Task UntilStoppedAsync(Task stopping)
+    {
+        try
+        {
+            await stopping.WaitAsync(Patience);
+        }
+        finally
+        {
+            // Disposing of the host would wait for the worker too.
+            _worker.MayEnd.SetResult();
+        }
+    }
+
+    /// <summary>Nearly all of this host's shutdown timeout is the time of its safe stop.</summary>
+    private Task<IHost> StartWithSafeStopAsync(string hocon) =>
+        StartAsync(hocon, TimeSpan.FromMilliseconds(50), services => services.AddConsensusSafeStop(TimeSpan.FromHours(1)));
 
     private async Task<IHost> StartAsync(string hocon, TimeSpan shutdownTimeout, Action<IServiceCollection>? more = null)
     {
