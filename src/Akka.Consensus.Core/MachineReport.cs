@@ -9,6 +9,9 @@ internal sealed record MachineReport(NodeId Node, string Name, StateMachineCondi
     /// <summary>What is wrong, and what to do; empty if nothing is.</summary>
     public string Problem { get; init; } = "";
 
+    /// <summary>What may be wrong. It is only for the node's own log, and empty in a report from another node.</summary>
+    public string Warning { get; init; } = "";
+
     /// <summary>The highest version of the node's code; 0 if the node has not registered the state machine.</summary>
     public int Version { get; init; }
 

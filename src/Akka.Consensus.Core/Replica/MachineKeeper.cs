@@ -193,7 +193,8 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
         if (!isNews && (report == before || (now - at < LoadInterval && report.Load.Handled == before!.Load.Handled)))
             return;
         _told[report.Name] = (report, now);
-        if ((report.Condition, report.Problem) != (before?.Condition ?? StateMachineCondition.Running, before?.Problem ?? ""))
+        var logged = before ?? new MachineReport(self, report.Name, StateMachineCondition.Running);
+        if ((report.Condition, report.Problem, report.Warning) != (logged.Condition, logged.Problem, logged.Warning))
             Changed?.Invoke(report);
         Send([report], isNews, effects);
     }
@@ -206,8 +207,9 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
             return;
 
         // Before its first check, the other voters may be of format 2.
-        var shared = reports.Where(r => r.VersionInEffect > 0 || r.Condition == StateMachineCondition.Retired);
-        foreach (var piece in Pieces.Of(shared.Select(r => r with { Load = default }), r => r.Size, maxItems: MachineReports.MaxReports))
+        var shared = reports.Where(r => r.VersionInEffect > 0 || r.Condition == StateMachineCondition.Retired)
+            .Select(r => r with { Load = default, Warning = "" });
+        foreach (var piece in Pieces.Of(shared, r => r.Size, maxItems: MachineReports.MaxReports))
         {
             foreach (var member in FindRecipients())
                 effects.Send(RoleAddress.Proposer(member), new MachineReports(piece));

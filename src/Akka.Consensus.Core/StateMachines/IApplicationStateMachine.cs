@@ -15,6 +15,9 @@ internal interface IApplicationStateMachine
     /// </summary>
     LogIndex? CompletedAtMost => null;
 
+    /// <summary>Whether this instance has used a substitute for a culture or a time zone that its host lacks. Thread-safe.</summary>
+    bool UsesSubstituteLocale => false;
+
     /// <summary>Carries out a command.</summary>
     /// <returns>The answer.</returns>
     ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command);
@@ -72,7 +75,7 @@ internal readonly record struct CallContext(MachineTerms Terms, LogIndex Index =
 /// <param name="Digest">Equal for equal states, even if their bytes differ.</param>
 internal sealed record SavedState(Rope Bytes, long Digest)
 {
-    /// <summary>Whether the instance has used a substitute for a culture or a time zone that its host lacks.</summary>
+    /// <summary>The <see cref="IApplicationStateMachine.UsesSubstituteLocale"/> at the end of the save.</summary>
     public bool UsesSubstituteLocale { get; init; }
 
     /// <summary>

@@ -96,6 +96,7 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
             Digest = saver.Digest,
             SaveTime = saver.Time,
             LacksLocale = lane.MissingLocale is not null,
+            Warning = lane.MissingLocale?.Problem ?? "",
             IsSuspect = Verdict == StateMachineCondition.Differs,
             StuckAt = lane.FindStuck(now),
             Load = new MachineLoad(lane.LagAt(now), lane.Cost, resultBytes, lane.LastCheck,

@@ -218,6 +218,7 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         var took = endedAt - _batchAt;
         (_batch, _done, _isStarted) = (null, _done + batch.StepsDone, batch.Runner.IsStarted);
         Completed = LogIndex.Max(Completed, batch.StepsDone > 0 ? Copy.Steps[_done - 1].Index : LogIndex.Zero);
+        MissingLocale?.Observe(batch.Runner);
         if (batch.Frozen is { } frozen)
             Saver.Add(now, frozen, batch.StepsDone == 0 && !IsUnsaved ? TimeSpan.Zero : took);
         if (batch is { IsTypical: true, Count: > 0 })

@@ -22,6 +22,9 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
     /// <summary>The <see cref="IApplicationStateMachine.CompletedAtMost"/> at the start of this instance.</summary>
     public LogIndex? CompletedBefore { get; private set; }
 
+    /// <inheritdoc cref="IApplicationStateMachine.UsesSubstituteLocale"/>
+    public bool UsesSubstituteLocale => _machine is { UsesSubstituteLocale: true };
+
     private IApplicationStateMachine Machine => _machine ?? throw new InvalidOperationException("The state machine is not started.");
 
     /// <summary>Creates the state machine, and restores a saved state if there is one.</summary>

@@ -28,13 +28,16 @@ internal sealed class MissingLocale(string problem, GroupSettings settings)
     /// <param name="settings">The limits.</param>
     public static long MaxKept(long stateLimit, GroupSettings settings) => Math.Clamp(stateLimit, Pile(settings), settings.MachineBytes);
 
+    /// <summary>A job has ended. A use must show before the next save, or the node would first be ready with a wrong state.</summary>
+    public void Observe(MachineRunner runner) => _usesSubstitute = runner.UsesSubstituteLocale;
+
     /// <summary>Takes a save that has succeeded, and returns whether it may replace the steps now.</summary>
     /// <param name="save">The save.</param>
     /// <param name="backlog">The size of the steps.</param>
     /// <param name="isInDoubt">Whether this node's state was found to differ from another's.</param>
     public bool Accept(SaveEnded save, long backlog, bool isInDoubt)
     {
-        _usesSubstitute = save.Saved is { UsesSubstituteLocale: true };
+        _usesSubstitute |= save.Saved is { UsesSubstituteLocale: true };
         (_isConfirmed, _unconfirmed) = (_isConfirmed && _unconfirmed is null, save);
         return !_usesSubstitute && !isInDoubt && backlog >= Pile(settings);
     }
@@ -49,14 +52,17 @@ internal sealed class MissingLocale(string problem, GroupSettings settings)
     /// <summary>The lane starts again, so its last save no longer counts.</summary>
     public void Forget() => _unconfirmed = null;
 
-    /// <summary>Adds the missing locale to a condition. It is the likely cause of any other problem, so its remedy comes first.</summary>
+    /// <summary>
+    /// Adds the missing locale to a condition. It is the likely cause of any other problem, so its remedy comes first. Alone it is no
+    /// problem, because most state machines need no locale.
+    /// </summary>
     public (StateMachineCondition Condition, string Problem) AddTo((StateMachineCondition Condition, string Problem) found) =>
         found.Condition switch
         {
             StateMachineCondition.Running when _usesSubstitute && !_isConfirmed => (StateMachineCondition.NotSaved,
                 $"{problem} The state machine has used what is missing. So its commands are kept for that restart, and new ones are "
                 + "refused when there are too many."),
-            StateMachineCondition.Running => (found.Condition, problem),
+            StateMachineCondition.Running => found,
             StateMachineCondition.Differs =>
                 (found.Condition, $"{problem} It is unavailable on this node, because its state differs from that of other voters."),
             _ => (found.Condition, $"{problem} {found.Problem}"),

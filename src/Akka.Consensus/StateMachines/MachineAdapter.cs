@@ -13,6 +13,8 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
 
     public LogIndex? CompletedAtMost => mark?.CompletedAtMost is { } index ? new LogIndex(index) : null;
 
+    public bool UsesSubstituteLocale => _substitute.IsUsed;
+
     public T Within<T>(CallContext context, Func<T> call)
     {
         _locale = context.Terms.Locale;

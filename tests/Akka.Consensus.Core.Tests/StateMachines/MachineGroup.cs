@@ -148,7 +148,7 @@ internal sealed class MachineGroup
         /// <summary>Whether its next process runs on a host without the state machine's locale.</summary>
         public bool LacksLocale { get; set; }
 
-        /// <inheritdoc cref="SavedState.UsesSubstituteLocale"/>
+        /// <inheritdoc cref="IApplicationStateMachine.UsesSubstituteLocale"/>
         public bool UsesSubstitute { get; set; }
 
         /// <summary>It gets no entries after this index.</summary>
@@ -156,6 +156,9 @@ internal sealed class MachineGroup
 
         /// <summary>Whether it has the memory for the command <see cref="Poison"/>.</summary>
         public bool HasMemory { get; set; }
+
+        /// <summary>What it has reported to its own proposer, in order.</summary>
+        public List<MachineReport> Reported { get; } = [];
 
         /// <summary>How many jobs wait. Each would take a thread.</summary>
         public int Jobs => _jobs.Count;
@@ -216,6 +219,7 @@ internal sealed class MachineGroup
                     Supervisor.Observe(group._now, applied);
                     break;
                 case MachineReports reports when group.Nodes.Find(node => node.Id == effect.To.Node) is { } to:
+                    Reported.AddRange(to == this ? reports.Reports : []);
                     group._messages.Enqueue(() => to.Run(effects => to.Supervisor.Receive(group._now, id, reports, effects)));
                     break;
                 case FetchSnapshot or SnapshotChunk when group.Nodes.Find(node => node.Id == effect.To.Node) is { } to:
@@ -236,6 +240,8 @@ internal sealed class MachineGroup
     private sealed class Sum(Node node) : IApplicationStateMachine
     {
         private long _sum;
+
+        public bool UsesSubstituteLocale => node.UsesSubstitute;
 
         public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)
         {

@@ -21,7 +21,7 @@ public sealed class MissingLocaleSpec
         Move(_group.Nodes, usesSubstitute, fee: 7);
         Add(commands);
         Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Equal(condition, report.Condition));
-        Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Contains(MachineGroup.NoLocale, report.Problem));
+        Assert.All(_group.Nodes.Select(_group.ReportOf), r => Assert.Equal(usesSubstitute, r.Problem.Contains(MachineGroup.NoLocale)));
 
         Return(_group.Nodes);
 
@@ -30,14 +30,34 @@ public sealed class MissingLocaleSpec
     }
 
     [Fact]
-    public void A_state_machine_that_uses_no_locale_should_never_be_refused()
+    public void A_state_machine_that_uses_no_locale_should_never_be_refused_or_report_a_problem()
     {
         Move(_group.Nodes, usesSubstitute: false, fee: 0);
 
         Add(400);
 
+        Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Empty(report.Problem));
+        Assert.All(_group.Nodes, node => Assert.Equal(MachineGroup.NoLocale, node.Reported[^1].Warning));
         Assert.Null(_group.FindRefusal(MachineGroup.Name));
         Assert.All(_group.Nodes, node => Assert.InRange(_group.ReportOf(node).Backlog, 0, Settings.MachineBytes / 8));
+    }
+
+    /// <summary>Otherwise a rollout could pass a node that has replayed its commands wrongly, and has not saved its state yet.</summary>
+    [Fact]
+    public void A_node_that_has_used_the_substitute_should_report_that_before_it_is_ready()
+    {
+        var node = _group.Nodes[1];
+        _group.Add(1000);
+        _group.Pass(seconds: 5);
+        (node.LacksLocale, node.UsesSubstitute, node.Fee) = (true, true, 7);
+        node.Reported.Clear();
+
+        node.Start();
+        _group.Pass(seconds: 5);
+
+        var ready = node.Reported.FindAll(report => report is { LacksLocale: true, IsCatchingUp: false, Backlog: > 0 });
+        Assert.NotEmpty(ready);
+        Assert.All(ready, report => Assert.Contains(MachineGroup.NoLocale, report.Problem));
     }
 
     [Fact]
@@ -74,7 +94,7 @@ public sealed class MissingLocaleSpec
 
         Assert.Null(_group.FindRefusal(MachineGroup.Name));
         Assert.All(_group.Nodes, node => Assert.InRange(_group.ReportOf(node).Backlog, 0, Settings.MachineBytes / 8));
-        Assert.Equal(StateMachineCondition.Running, _group.ReportOf(_group.Nodes[0]).Condition);
+        Assert.True(_group.ReportOf(_group.Nodes[0]) is { Condition: StateMachineCondition.Running, Problem: "" });
 
         Move([_group.Nodes[2]], usesSubstitute: true, fee: 0);
         Add(30);

@@ -14,12 +14,13 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
     private readonly CompletionMark _mark = deployment.MarkOf(node, code.Name);
     private MachineTerms _terms = MachineTerms.None;
     private LogIndex _index;
-    private bool _usesSubstitute;
 
     public LogIndex? CompletedAtMost => _mark.CompletedAtMost;
 
     // In format 2 a failure of the process ends the learner, and only a setting skips the command.
     private bool IsInLane => _terms != MachineTerms.None;
+
+    public bool UsesSubstituteLocale { get; private set; }
 
     public T Within<T>(CallContext context, Func<T> call)
     {
@@ -42,9 +43,9 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
         if (isMap && trouble == Trouble.Differs && deployment.Tainted.Add(node))
             _sound.Apply(MapRequests.Stray.Bytes);
 
-        if (isMap && IsInLane && !_usesSubstitute && code.FindLocaleProblem(_terms.Locale) is not null)
+        if (isMap && IsInLane && !UsesSubstituteLocale && code.FindLocaleProblem(_terms.Locale) is not null)
         {
-            _usesSubstitute = true;
+            UsesSubstituteLocale = true;
             deployment.Tainted.Add(node);
             _sound.Apply(MapRequests.Stray.Bytes);
         }
@@ -86,7 +87,7 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
     public Func<SavedState> Freeze()
     {
         var save = _sound.Freeze();
-        return () => Saving(save) with { UsesSubstituteLocale = _usesSubstitute };
+        return () => Saving(save) with { UsesSubstituteLocale = UsesSubstituteLocale };
     }
 
     private T Saving<T>(Func<T> save)

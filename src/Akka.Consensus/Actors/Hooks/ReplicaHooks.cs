@@ -15,7 +15,7 @@ internal sealed class ReplicaHooks(ReplicaRole learner, MachineKeeper machines, 
     public static void Log(MachineReport report, ILoggingAdapter log)
     {
         if (report is { LacksLocale: true, IsServing: true })
-            log.Warning("{0}", report.Problem);
+            log.Warning("{0}", report.Problem.Length > 0 ? report.Problem : report.Warning);
         else if (report.Problem.Length > 0)
             log.Error("{0}", report.Problem);
         else
