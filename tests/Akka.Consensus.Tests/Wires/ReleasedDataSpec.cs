@@ -15,7 +15,7 @@ namespace Akka.Consensus.Tests.Wires;
 /// format 1 by a0398e3, which had no backups, format 2 by 94e72c09, format 3 by 336d371e, and format 4 by 90af721f. Each folder is that of
 /// a sole voter that was killed. It has a snapshot with the lock "early", a trimmed log with the lock "late", and a register. That of
 /// format 1 has also coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/". From format 3 on, the
-/// voter has a name.
+/// voter has a name. Format 5 has no folder: see <see cref="ReleasedSeatsSpec"/>.
 /// </summary>
 [StartsEarly]
 public sealed class ReleasedDataSpec : TestBed
@@ -88,6 +88,7 @@ public sealed class ReleasedDataSpec : TestBed
     [InlineData(2, 30)]
     [InlineData(3, 95)]
     [InlineData(4, 100)]
+    [InlineData(5, ReleasedSeatsSpec.LateToken)]
     public async Task A_released_backup_should_be_restored_and_so_should_a_backup_of_the_result(int format, long token)
     {
         var backup = BackupFile.Read(Path.Combine(Released, $"format-{format}.backup"));
