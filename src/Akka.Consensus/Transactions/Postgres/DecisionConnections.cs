@@ -62,7 +62,8 @@ internal sealed class DecisionConnections(DbDataSource shared, Action<string> wa
             }
             catch (Exception failure)
             {
-                await (connection?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+                if (connection is not null)
+                    await connection.DisposeAsync().ConfigureAwait(false);
                 race.ThrowIfCancellationRequested();
                 warn(failure.Message);
             }
