@@ -44,20 +44,16 @@ public sealed class MissingLocaleSpec
 
     /// <summary>Otherwise a rollout could pass a node that has replayed its commands wrongly, and has not saved its state yet.</summary>
     [Fact]
-    public void A_node_that_has_used_the_substitute_should_report_that_before_it_is_ready()
+    public void A_use_of_the_substitute_should_be_reported_before_the_next_save()
     {
         var node = _group.Nodes[1];
-        _group.Add(1000);
-        _group.Pass(seconds: 5);
-        (node.LacksLocale, node.UsesSubstitute, node.Fee) = (true, true, 7);
-        node.Reported.Clear();
+        Move(_group.Nodes, usesSubstitute: false, fee: 0);
+        var before = node.Reported[^1];
 
-        node.Start();
-        _group.Pass(seconds: 5);
+        node.UsesSubstitute = true;
+        Add(1);
 
-        var ready = node.Reported.FindAll(report => report is { LacksLocale: true, IsCatchingUp: false, Backlog: > 0 });
-        Assert.NotEmpty(ready);
-        Assert.All(ready, report => Assert.Contains(MachineGroup.NoLocale, report.Problem));
+        Assert.Equal(before.Checked, node.Reported.First(report => report.Problem.Contains(MachineGroup.NoLocale)).Checked);
     }
 
     [Fact]
