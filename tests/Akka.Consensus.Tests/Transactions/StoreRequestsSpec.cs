@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Transactions;
 using Akka.Persistence;
 using Xunit;
 

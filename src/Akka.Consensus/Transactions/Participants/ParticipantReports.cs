@@ -55,11 +55,11 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
         }
     }
 
-    /// <returns>The text for the sender.</returns>
-    public string ReportRefusedCommand(string reason)
+    /// <returns>The whole text, for a reply.</returns>
+    public string Warn(string kind, string what)
     {
-        var text = $"{Id} has not run the command. {reason}";
-        if (_logLimit.TryPass("refused command", Id))
+        var text = $"{Id} {what}";
+        if (_logLimit.TryPass(kind, Id))
             log.Warning("{0}", text);
         return text;
     }
@@ -114,16 +114,6 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
     public void ReportDuplicate() => LogAndReport($"{Id}\nduplicate",
         $"The PostgreSQL participant {Id} runs more than once, and only the actor that started last can vote. Replace the actors on all "
         + "nodes with one cluster singleton, which WithPostgresParticipant starts. This report ends when this process restarts.");
-
-    /// <summary>The application has deleted events.</summary>
-    public void ReportDeletion()
-    {
-        if (role.StableName is { } name)
-        {
-            Problems.Report($"{MovableParticipants.RouteOf(name)} deletes its events, which keep a former instance from voting. "
-                + "Remove the call of DeleteMessages, and set akka.consensus.transactions.prune-events-after.", degrades: false);
-        }
-    }
 
     public void ReportOtherOwner(string owner) => LogAndReport($"{Id}\nowner",
         $"The journal of {Id} has a vote of {owner}, but {role.StableName ?? $"{context.Self.Path}"} has recovered from it. Give each "

@@ -56,7 +56,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
         _guard = new StateGuard<TState>(this, _core, code, Problems);
-        _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Problems);
+        _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
             new CommandEvents<TState>(_core, _guard, OwnJournal, _ownEvents), OwnJournal, Reports);
         _appliesFormerEvents =

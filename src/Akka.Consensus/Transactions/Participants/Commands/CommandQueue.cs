@@ -143,7 +143,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
 
     private void Refuse(IActorRef? sender, Func<string, object>? refusal, string reason)
     {
-        var text = reports.ReportRefusedCommand(reason);
+        var text = reports.Warn("refused command", $"has not run the command. {reason}");
         sender?.Tell(refusal?.Invoke(text) ?? new Status.Failure(new InvalidOperationException(text)), context.Self);
     }
 

@@ -10,8 +10,6 @@ namespace Akka.Consensus.Transactions;
 /// </summary>
 internal sealed class CheckpointWriter
 {
-    private const string NoStore = "Set akka.persistence.snapshot-store.plugin to a durable store.";
-
     // One failed snapshot is only logged, and the second in a row degrades health.
     private const double ToleratedIntervals = 1.5;
 
@@ -28,9 +26,6 @@ internal sealed class CheckpointWriter
     private List<Action<ISnapshotResponse>> _served = [];
     private long? _saving;
     private long? _deleting;
-
-    // The application has deleted the events up to this number.
-    private long _deleted;
 
     public CheckpointWriter(Eventsourced actor, int? interval, ParticipantRecovery recovery, JournalLease? lease,
         ParticipantReports reports, ILoggingAdapter log)
@@ -123,11 +118,13 @@ internal sealed class CheckpointWriter
                 WarnOfRetry("snapshots", failure.Cause);
                 return true;
             case SaveSnapshotSuccess or SaveSnapshotFailure or DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess
-                or DeleteSnapshotsFailure or DeleteSnapshotSuccess when !_recovery.IsConverting:
+                or DeleteSnapshotsFailure when !_recovery.IsConverting:
                 Repair(message);
-                if (message is not DeleteSnapshotSuccess)
-                    OnOtherResponse?.Invoke(message);
-                return message is not DeleteSnapshotSuccess;
+                OnOtherResponse?.Invoke(message);
+                return true;
+            case DeleteSnapshotSuccess when !_recovery.IsConverting:
+                Repair(message);
+                return false;
             default:
                 return false;
         }
@@ -153,43 +150,34 @@ internal sealed class CheckpointWriter
 
     private void Repair(object response)
     {
-        if (response is DeleteMessagesSuccess deleted)
-            OnApplicationDeleted(deleted.ToSequenceNr);
-        else if (((response as SaveSnapshotSuccess)?.Metadata ?? (response as SaveSnapshotFailure)?.Metadata) is { } written)
-            Plan.Demand(isNewestLost: written.SequenceNr == Plan.Durable);
-        else if (Plan.Durable > 0 && ((response as DeleteSnapshotsSuccess)?.Criteria.MaxSequenceNr >= Plan.Durable
-            || (response as DeleteSnapshotSuccess)?.Metadata.SequenceNr == Plan.Durable))
-            Plan.Demand(isNewestLost: true);
-    }
-
-    private void OnApplicationDeleted(long upTo)
-    {
-        _reports.ReportDeletion();
-        if (upTo <= Plan.Durable)
+        var written = (response as SaveSnapshotSuccess)?.Metadata ?? (response as SaveSnapshotFailure)?.Metadata;
+        var isNewestLost = Plan.Durable > 0 && ((response as DeleteSnapshotsSuccess)?.Criteria.MaxSequenceNr >= Plan.Durable
+            || (written ?? (response as DeleteSnapshotSuccess)?.Metadata)?.SequenceNr == Plan.Durable);
+        var deleted = (response as DeleteMessagesSuccess)?.ToSequenceNr;
+        if (deleted is not null && _recovery.NeedForEvents is { } need)
+            _reports.Warn("deletion", $"has deleted events. {need}");
+        if (isNewestLost)
+            Plan.Durable = 0;
+        var isNeeded = isNewestLost || response is SaveSnapshotSuccess || deleted > Plan.Durable;
+        if (!isNeeded)
             return;
-        _deleted = Math.Max(_deleted, upTo);
-        if (_interval is null)
-            Fail(FailureOf(NoStore));
-        else if (_recovery.UnreadData is { } problem)
-            Fail(FailureOf(problem));
-        else
-            Plan.Demand(isNewestLost: false);
+        Request(repair =>
+        {
+            if (repair is SaveSnapshotFailure failure && deleted is not null)
+            {
+                _reports.ReportState($"It has deleted its events up to {deleted}, and no snapshot with its votes replaces them. Remove the "
+                    + $"call of DeleteMessages, and restore the events from a backup. {failure.Cause.Message}");
+            }
+        });
     }
 
     private void Fail(SaveSnapshotFailure failure)
     {
-        (_saving, var cause) = (null, failure.Cause.Message);
+        _saving = null;
         Plan.Failed();
         Answer(ref _served, failure);
-        if (_deleted > Plan.Durable)
-        {
-            _reports.ReportState($"It has deleted its events up to {_deleted}, and no snapshot with its votes replaces them. Remove the "
-                + $"call of DeleteMessages, and restore the events from a backup. {cause}");
-        }
-        else if (_actor.LastSequenceNr - Plan.Durable > _interval * ToleratedIntervals)
-        {
-            _reports.ReportNoSnapshots(_actor.LastSequenceNr - Plan.Durable, cause);
-        }
+        if (_actor.LastSequenceNr - Plan.Durable > _interval * ToleratedIntervals)
+            _reports.ReportNoSnapshots(_actor.LastSequenceNr - Plan.Durable, failure.Cause.Message);
     }
 
     private void WarnOfRetry(string what, Exception cause) => _log.Warning(

@@ -181,8 +181,8 @@ internal sealed class ParticipantRecovery
     private RecoveryResult JudgeLoss()
     {
         var laterGap = _replay.LaterGap is var (first, last) ? $"Its journal lacks the events {first} to {last}." : null;
-        var loss = (_hasAllRows ? null : FindLostBeginning() ?? laterGap)
-            ?? (_replay.LostVote is { } id ? $"Its journal has the commit of transaction {id}, but not the vote with the operation." : null);
+        var lostVote = _replay.LostVote is { } id ? $"Its journal has the commit of transaction {id}, but not the vote." : null;
+        var loss = (_hasAllRows ? null : FindLostBeginning() ?? laterGap) ?? lostVote;
         if (loss is null)
         {
             if (_replay.LacksBeginning && !_hasAllRows && Entity is not null)

@@ -26,10 +26,9 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
     // Without a later event, a new snapshot would overwrite the newest, and a failure would delete it.
     private bool _hasLaterEvent;
     private bool _isUnderWay;
-    private bool _isDemanded;
 
     /// <summary>The sequence number of the newest snapshot; 0 if there is none.</summary>
-    public long Durable { get; private set; }
+    public long Durable { get; set; }
 
     /// <summary>Null unless only old events may be deleted.</summary>
     public JournalPruning? Pruning { get; init; }
@@ -64,21 +63,17 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
     /// <summary>Makes a snapshot due after the next event.</summary>
     public void Hasten() => _events = Math.Max(_events, interval.GetValueOrDefault() - 1);
 
-    /// <summary>Makes a snapshot due now, or when the one in progress has ended.</summary>
-    /// <param name="isNewestLost">Whether the newest snapshot was deleted or overwritten.</param>
-    public void Demand(bool isNewestLost) => (_isDemanded, Durable) = (true, isNewestLost ? 0 : Durable);
-
     /// <summary>Whether a snapshot is due. If so, it counts as in progress from now on.</summary>
     /// <param name="receipts">Each snapshot has them all, so with many of them snapshots are less frequent.</param>
     /// <param name="outcomes">If most outcomes and receipts have expired, a smaller snapshot is due, for a faster start.</param>
-    /// <param name="isRequested">Whether the application waits for a snapshot.</param>
+    /// <param name="isRequested">Whether somebody waits for a snapshot.</param>
     public bool TryBegin(int receipts = 0, int outcomes = 0, bool isRequested = false)
     {
         var hasShrunk = _hasLaterEvent && _entries >= (2 * (receipts + outcomes)) + MinSaving;
-        var isDue = _isDemanded || hasShrunk || (_events >= interval && _events >= receipts / 4);
+        var isDue = hasShrunk || (_events >= interval && _events >= receipts / 4);
         if (_isUnderWay || !(isRequested || (isDue && interval is not null)))
             return false;
-        (_isUnderWay, _isDemanded, _events) = (true, false, 0);
+        (_isUnderWay, _events) = (true, 0);
         (_entries, _hasLaterEvent) = (receipts + outcomes, false);
         return true;
     }

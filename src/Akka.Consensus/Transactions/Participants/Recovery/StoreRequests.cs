@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Persistence;
 
@@ -10,7 +9,7 @@ namespace Akka.Consensus.Transactions;
 /// conversion they are Akka's own, as in the former class.
 /// </summary>
 internal sealed class StoreRequests(IActorRef self, Eventsourced actor, ParticipantRecovery recovery, CheckpointWriter checkpoints,
-    ParticipantJournal journal, ParticipantProblems problems)
+    ParticipantJournal journal, ParticipantReports reports)
 {
     // During a conversion: the newest snapshot, if a request has changed that, and the last deleted event.
     private long? _formerSnapshot;
@@ -62,12 +61,8 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
                 journal.Store(new ParticipantStarted(), () => actor.DeleteMessages(upTo));
         }
 
-        void Refuse(string reason)
-        {
-            var text = $"{actor.GetType().Name} keeps the events that it was asked to delete.";
-            problems.Report($"{text} Its DeleteMessagesFailure has the cause.", degrades: false);
-            Reply(new DeleteMessagesFailure(new InvalidOperationException($"{text} {reason}"), upTo));
-        }
+        void Refuse(string reason) => Reply(new DeleteMessagesFailure(
+            new InvalidOperationException(reports.Warn("refused deletion", $"has not deleted its events. {reason}")), upTo));
     }
 
     public void DeleteSnapshots(SnapshotSelectionCriteria criteria)
