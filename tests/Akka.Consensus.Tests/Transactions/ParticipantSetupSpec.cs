@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Tests.Clustering;
+using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Xunit;
 
@@ -65,11 +66,21 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
     }
 
     [Fact]
-    public async Task A_deletion_without_a_snapshot_store_should_be_reported_immediately()
+    public async Task A_deletion_without_a_snapshot_store_should_be_refused()
     {
         await UseAsync("");
 
         (await ChangeAsync(Sum)).Tell(new Action<Entity<long>, IActorContext>((entity, _) => entity.DeleteMessages(1)));
+
+        await UntilAsync(() => Warnings.Any(line => line.Contains("ada has not deleted its events", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_deletion_through_the_base_class_without_a_snapshot_store_should_be_reported_immediately()
+    {
+        await UseAsync("");
+
+        (await ChangeAsync(Sum)).Tell(new Action<Entity<long>, IActorContext>((entity, _) => ((Eventsourced)entity).DeleteMessages(1)));
 
         await UntilAsync(() => Problems.Contains("Remove the call of DeleteMessages", StringComparison.Ordinal));
     }
