@@ -53,13 +53,15 @@ public sealed class MutableCommandSpec : EntitySpec
             else
                 till.Reply();
         }));
-        await RunAsync((till, turn) =>
+        Assert.Equal(1, await BalanceAsync());
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync((till, turn) =>
         {
             till.Drawer.Coins.Add(1);
             turn.PersistAll<object>(["noted", One], _ => till.Reply());
-        });
+        }));
 
-        Assert.Equal(2, await BalanceAsync());
+        Assert.Equal(1, await BalanceAsync());
     }
 
     [Fact]
@@ -94,6 +96,7 @@ public sealed class MutableCommandSpec : EntitySpec
         var log = new RecordedLog(System);
         foreach (var saves in new[] { false, true, false })
         {
+            await Actor.Ask<long>("visit", Patience);
             await RunAsync((till, turn) => turn.Persist(One, _ =>
             {
                 till.Drawer.Coins.Add(1);
@@ -119,10 +122,15 @@ public sealed class MutableCommandSpec : EntitySpec
             {
                 (till.Drawer.LastAmount, till.Drawer.Visits) = (1, till.Drawer.Visits + 1);
                 till.Drawer.Label(till.Drawer.Total);
-                turn.Persist(One, _ => till.Reply());
+                till.Drawer.Tips += 10;
+                turn.Persist(One, _ =>
+                {
+                    till.Drawer.Tips += 1000;
+                    till.Reply();
+                });
             });
 
-            Assert.Equal(101 * i, total);
+            Assert.Equal((1111 * i, 1111 * i), (total, await BalanceAsync()));
         }
     }
 
@@ -174,6 +182,8 @@ public sealed class MutableCommandSpec : EntitySpec
 
         protected override void OnMessage(object message)
         {
+            if (message is "visit")
+                State.Visits++;
             if (message is "tip")
                 State.Tips += 100;
             if (message is PayIn early)

@@ -17,7 +17,7 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, StateGuard<
             throw new ArgumentException("A command cannot await. Await before RunCommand, or use PipeTo for later work.", name);
     }
 
-    public void Run(Action<ICommandTurn> handler) => RunOpen(handler, this, isCallback: false);
+    public void Run(Action<ICommandTurn> handler) => RunOpen(handler, this, stored: null);
 
     public void Persist<TEvent>(TEvent newEvent, Action<TEvent> stored)
         where TEvent : notnull => PersistAll([newEvent], stored);
@@ -31,25 +31,25 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, StateGuard<
             throw new InvalidOperationException("The turn of this command has ended. Call RunCommand again to store further events.");
         List<object> rows = [.. events.Cast<object>()];
         rows.ForEach(checks.CheckCommandEvent);
+        guard.UndoChange();
         core.AddEvents(rows, guard.Apply);
         journal.StoreCommandEvents(rows, row =>
         {
             core.Written(id: null);
             checks.CommandEventWritten();
-            RunOpen(stored, (TEvent)row, isCallback: true);
+            RunOpen(stored, (TEvent)row, stored: row);
         });
         checks.FindOverlookedPersist(core.State);
         guard.Watch();
     }
 
-    private void RunOpen<T>(Action<T> action, T argument, bool isCallback)
+    private void RunOpen<T>(Action<T> action, T argument, object? stored)
     {
-        guard.Enter();
+        guard.Enter(stored);
         try
         {
             action(argument);
-            if (isCallback)
-                guard.UndoChange();
+            guard.UndoChange();
         }
         finally
         {
