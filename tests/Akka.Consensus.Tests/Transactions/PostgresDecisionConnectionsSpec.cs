@@ -23,7 +23,7 @@ public sealed class PostgresDecisionConnectionsSpec(PostgresServer server)
         await using var shared = new NpgsqlDataSourceBuilder(_connection + settings)
             .UsePhysicalConnectionInitializer(_ => { }, connection => ScalarAsync(connection, "SET search_path = shop")).Build();
         await using var taken = await shared.OpenConnectionAsync();
-        await using var decisions = new DecisionConnections(shared, _warnings.Enqueue);
+        await using var decisions = DecisionsOf(shared);
 
         await using var connection = await decisions.OpenConnectionAsync().AsTask().WaitAsync(Patience);
 
@@ -36,13 +36,29 @@ public sealed class PostgresDecisionConnectionsSpec(PostgresServer server)
     {
         await using var hosts = new NpgsqlDataSourceBuilder(_connection).BuildMultiHost();
         await using var taken = await hosts.OpenConnectionAsync();
-        await using var primary = new DecisionConnections(hosts.WithTargetSession(TargetSessionAttributes.Primary), _warnings.Enqueue);
+        await using var primary = DecisionsOf(hosts.WithTargetSession(TargetSessionAttributes.Primary));
 
         await using var connection = await primary.OpenConnectionAsync().AsTask().WaitAsync(Patience);
 
         using var standby = NpgsqlPools.TryCopy(hosts.WithTargetSession(TargetSessionAttributes.Standby))!;
         await Assert.ThrowsAsync<NpgsqlException>(() => standby.OpenConnectionAsync().AsTask());
         Assert.Empty(_warnings);
+    }
+
+    [Fact]
+    public async Task While_the_pool_stays_exhausted_only_the_first_decision_should_wait_and_no_connection_should_stay()
+    {
+        var time = new PrunedEventsSpec.ManualTime();
+        await using var shared = NpgsqlDataSource.Create(_connection + "Application Name=hot");
+        await using var taken = await shared.OpenConnectionAsync();
+        await using var decisions = DecisionsOf(shared, time);
+        var first = decisions.OpenConnectionAsync().AsTask();
+        time.FireTimers();
+        await (await first.WaitAsync(Patience)).DisposeAsync();
+
+        await (await decisions.OpenConnectionAsync().AsTask().WaitAsync(Patience)).DisposeAsync();
+
+        await UntilAsync(() => server.Execute("postgres", "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'hot'") is 1L);
     }
 
     [Fact]
@@ -69,7 +85,7 @@ public sealed class PostgresDecisionConnectionsSpec(PostgresServer server)
         server.Execute("postgres", "CREATE ROLE pair LOGIN CONNECTION LIMIT 2");
         await using var shared = NpgsqlDataSource.Create(_connection + "Username=pair");
         await using var taken = await shared.OpenConnectionAsync();
-        await using var decisions = new DecisionConnections(shared, _warnings.Enqueue);
+        await using var decisions = DecisionsOf(shared);
         var busy = await decisions.OpenConnectionAsync().AsTask().WaitAsync(Patience);
 
         var waiting = decisions.OpenConnectionAsync().AsTask();
@@ -87,7 +103,7 @@ public sealed class PostgresDecisionConnectionsSpec(PostgresServer server)
         await using var shared = new NpgsqlDataSourceBuilder(_connection + "Application Name=hangs")
             .UsePhysicalConnectionInitializer(_ => { }, _ => Interlocked.Increment(ref opened) > 1 ? mayGoOn.Task : Task.CompletedTask)
             .Build();
-        await using var decisions = new DecisionConnections(shared, _warnings.Enqueue);
+        await using var decisions = DecisionsOf(shared);
         var taken = await shared.OpenConnectionAsync();
         var waiting = decisions.OpenConnectionAsync().AsTask();
         await UntilAsync(() => Volatile.Read(ref opened) == 2);
@@ -109,7 +125,7 @@ public sealed class PostgresDecisionConnectionsSpec(PostgresServer server)
         await File.WriteAllTextAsync(rules, "host all rotating all password\n" + await File.ReadAllTextAsync(rules));
         await ScalarAsync(owner, "CREATE ROLE rotating LOGIN PASSWORD 'new'; SELECT pg_reload_conf()");
         await using var shared = NpgsqlDataSource.Create(_connection + "Username=rotating;Password=old");
-        await using var decisions = new DecisionConnections(shared, _warnings.Enqueue);
+        await using var decisions = DecisionsOf(shared);
         await using var former = NpgsqlDataSource.Create(_connection + "Username=rotating;Password=old;Pooling=false");
         await UntilAsync(async () => await Record.ExceptionAsync(async () => await (await former.OpenConnectionAsync()).DisposeAsync())
             is PostgresException { SqlState: PostgresErrorCodes.InvalidPassword });
@@ -122,9 +138,12 @@ public sealed class PostgresDecisionConnectionsSpec(PostgresServer server)
         Assert.Empty(_warnings);
     }
 
+    private DecisionConnections DecisionsOf(DbDataSource shared, TimeProvider? time = null) =>
+        new(shared, _warnings.Enqueue, time ?? TimeProvider.System);
+
     private async Task AssertWaitsForPoolAsync(DbDataSource shared, string cause)
     {
-        await using var decisions = new DecisionConnections(shared, _warnings.Enqueue);
+        await using var decisions = DecisionsOf(shared);
         var taken = await shared.OpenConnectionAsync();
 
         var waiting = decisions.OpenConnectionAsync().AsTask();

@@ -9,13 +9,19 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// </remarks>
 /// <param name="shared">The application's data source.</param>
 /// <param name="warn">Gets the cause whenever an extra connection cannot be opened.</param>
-internal sealed class DecisionConnections(DbDataSource shared, Action<string> warn) : DbDataSource
+/// <param name="time">The clock of the waits.</param>
+internal sealed class DecisionConnections(DbDataSource shared, Action<string> warn, TimeProvider time) : DbDataSource
 {
     // A pool that is only busy, or still connecting, usually delivers within this time. Its connections also reach the server first.
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly DbDataSource? _extra = NpgsqlPools.TryCopy(shared);
+
+    // A decision holds its rows while it waits. If each waited for an exhausted pool, or had to log in, the requests for those rows would
+    // keep the pool exhausted.
+    private readonly DbDataSource? _reused = NpgsqlPools.TryCopy(shared, hasPool: true);
+    private long _exhaustedUntil;
 
     public override string ConnectionString => shared.ConnectionString;
 
@@ -24,8 +30,13 @@ internal sealed class DecisionConnections(DbDataSource shared, Action<string> wa
     protected override async ValueTask<DbConnection> OpenDbConnectionAsync(CancellationToken cancellationToken = default)
     {
         var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var (pooled, extra) = (shared.OpenConnectionAsync(race.Token).AsTask(), OpenExtraAsync(race.Token));
+        var pooled = shared.OpenConnectionAsync(race.Token).AsTask();
+        var isExhausted = !pooled.IsCompleted && time.GetTimestamp() < Volatile.Read(ref _exhaustedUntil);
+        var (source, headStart) = isExhausted ? (_reused ?? _extra, TimeSpan.Zero) : (_extra, HeadStart);
+        var extra = OpenExtraAsync(source, headStart, race.Token);
         var winner = await Task.WhenAny(pooled, extra).ConfigureAwait(false);
+        if (winner == extra)
+            Volatile.Write(ref _exhaustedUntil, time.GetTimestamp() + time.TimestampFrequency); // for one second
         _ = DiscardAsync(winner == pooled ? extra : pooled, race); // Npgsql may need seconds to cancel a statement
         return await winner.ConfigureAwait(false);
     }
@@ -33,6 +44,7 @@ internal sealed class DecisionConnections(DbDataSource shared, Action<string> wa
     protected override void Dispose(bool disposing)
     {
         _extra?.Dispose();
+        _reused?.Dispose();
         base.Dispose(disposing);
     }
 
@@ -44,16 +56,16 @@ internal sealed class DecisionConnections(DbDataSource shared, Action<string> wa
             await loser.Result.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task<DbConnection> OpenExtraAsync(CancellationToken race)
+    private async Task<DbConnection> OpenExtraAsync(DbDataSource? source, TimeSpan headStart, CancellationToken race)
     {
-        for (var wait = HeadStart; ; wait = RetryPause)
+        for (var wait = headStart; ; wait = RetryPause)
         {
-            await Task.Delay(wait, race).ConfigureAwait(false);
+            await Task.Delay(wait, time, race).ConfigureAwait(false);
             DbConnection? connection = null;
             try
             {
-                NpgsqlPools.CopyPassword(shared, _extra ?? throw new NotSupportedException($"{shared.GetType()} cannot be copied."));
-                connection = _extra.CreateConnection();
+                NpgsqlPools.CopyPassword(shared, source ?? throw new NotSupportedException($"{shared.GetType()} cannot be copied."));
+                connection = source.CreateConnection();
                 await connection.OpenAsync(race).ConfigureAwait(false);
 
                 // A full PgBouncer accepts a connection, and holds back its first statement.

@@ -14,13 +14,13 @@ internal static class NpgsqlPools
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
     private const string SessionTarget = "Target Session Attributes";
 
-    /// <summary>Creates a data source that connects like the given one, and has no pool.</summary>
+    /// <summary>Creates a data source that connects like the given one. With a pool, it closes a connection after an idle second.</summary>
     /// <returns>Null for a data source of another kind, or of a version of Npgsql with other internals.</returns>
-    public static DbDataSource? TryCopy(DbDataSource source)
+    public static DbDataSource? TryCopy(DbDataSource source, bool hasPool = false)
     {
         var type = source.GetType();
-        var hasSeveralHosts = type.Name.Contains("MultiHost", StringComparison.Ordinal);
-        if (type.Assembly.GetType(hasSeveralHosts ? "Npgsql.NpgsqlMultiHostDataSource" : "Npgsql.UnpooledDataSource") is not { } kind
+        var name = type.Name.Contains("MultiHost", StringComparison.Ordinal) ? "NpgsqlMultiHost" : hasPool ? "Pooling" : "Unpooled";
+        if (type.Assembly.GetType($"Npgsql.{name}DataSource") is not { } kind
             || type.GetProperty("Settings", Members)?.GetValue(source) is not DbConnectionStringBuilder given
             || type.GetProperty("Configuration", Members)?.GetValue(source) is not { } configuration)
             return null;
@@ -32,7 +32,8 @@ internal static class NpgsqlPools
                 settings[SessionTarget] = target; // WithTargetSession leaves it out of the connection string
             if (settings.ContainsKey("Multiplexing"))
                 settings["Multiplexing"] = false;
-            settings["Pooling"] = false;
+            (settings["Pooling"], settings["Minimum Pool Size"], settings["Maximum Pool Size"]) = (hasPool, 0, 4);
+            settings["Connection Idle Lifetime"] = settings["Connection Pruning Interval"] = 1;
             return (DbDataSource)Create(kind, settings, configuration);
         }
         catch (Exception changed) when (changed is MissingMethodException or TargetInvocationException or ArgumentException)

@@ -40,9 +40,10 @@ internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperati
 /// another role with <c>SET LOCAL ROLE</c>.
 /// </para>
 /// <para>Operations use up to 16 connections of the data source, and decisions up to 4. Tested with Npgsql on PostgreSQL 15.</para>
-/// <para>A decision that has waited 250 ms for the pool also tries an extra connection, and closes it after its statement. That has the
-/// data source's settings, password provider and connection initializer. If the server refuses it, or if the data source is not an
-/// <c>NpgsqlDataSource</c> of Npgsql 8 to 10, the participant warns, and the decision keeps waiting for the pool.</para>
+/// <para>A decision that has waited 250 ms for the pool also tries an extra connection, and closes it after its statements. While the
+/// pool stays exhausted, the next ones do not wait, and reuse theirs. An extra connection has the data source's settings, password
+/// provider and connection initializer. If the server refuses it, or if the data source is not an <c>NpgsqlDataSource</c> of Npgsql 8 to
+/// 10, the participant warns, and the decision keeps waiting for the pool.</para>
 /// <para>Replicate the database synchronously, or a failover can lose a prepared transaction. The participant cannot notice that loss after
 /// it has sent <c>COMMIT PREPARED</c>, or if it restarts between the decision and that statement.</para>
 /// </remarks>
@@ -82,7 +83,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private PostgresParticipant(string persistenceId, DbDataSource database, SqlOperation execute)
     {
         PersistenceId = persistenceId;
-        _decisions = new DecisionConnections(database, WarnOfExhaustedPool);
+        _decisions = new DecisionConnections(database, WarnOfExhaustedPool, TimeProvider.System);
         _execute = execute;
         _prepared = new PreparedTransactions(database, _decisions, persistenceId);
         OwnRecovery.State = _incarnations;
@@ -341,12 +342,10 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private void End(string name, Decision decision, Action then)
     {
         var mayBeLost = _mustBePrepared.Remove(name) && decision == Decision.Commit;
-        InBackground(() => UntilDoneAsync($"{(decision == Decision.Commit ? "commit" : "roll back")} '{name}'", async () =>
-        {
-            // A retry finds nothing both after a lost response and after a failover. Only a check before the commit tells them apart.
-            mayBeLost = mayBeLost && await _prepared.IsMissingAsync(name, _stopping.Token).ConfigureAwait(false);
-            return await _prepared.EndAsync(name, decision, _stopping.Token).ConfigureAwait(false);
-        }), wasThere =>
+
+        // A retry finds nothing both after a lost response and after a failover. Only a check before the commit tells them apart.
+        InBackground(() => UntilDoneAsync($"{(decision == Decision.Commit ? "commit" : "roll back")} '{name}'",
+            () => _prepared.EndAsync(name, decision, _stopping.Token, mayBeLost ? isMissing => mayBeLost = isMissing : null)), wasThere =>
         {
             if (mayBeLost && !wasThere)
                 ReportMissing(name);

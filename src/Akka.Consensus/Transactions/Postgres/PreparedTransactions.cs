@@ -295,13 +295,20 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
     }
 
     /// <summary>Commits or rolls back a prepared transaction.</summary>
+    /// <param name="name">The transaction.</param>
+    /// <param name="decision">The decision.</param>
+    /// <param name="cancellation">Cancels the statements.</param>
+    /// <param name="onCheck">Learns first whether it is not prepared, although no later incarnation can have ended it.</param>
     /// <returns>Whether it was prepared. If not, it had already ended, or was never prepared.</returns>
     /// <exception cref="DbException">The database cannot be reached, or cannot do it now.</exception>
-    public async Task<bool> EndAsync(string name, Decision decision, CancellationToken cancellation)
+    public async Task<bool> EndAsync(string name, Decision decision, CancellationToken cancellation, Action<bool>? onCheck = null)
     {
         var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
+            var find = $"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'";
+            onCheck?.Invoke(await ScalarAsync(connection, find, cancellation).ConfigureAwait(false) is null
+                && !await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false));
             try
             {
                 await ScalarAsync(connection, $"{(decision == Decision.Commit ? "COMMIT" : "ROLLBACK")} PREPARED '{name}'", cancellation)
@@ -312,19 +319,6 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
             {
                 return false;
             }
-        }
-    }
-
-    /// <summary>Whether a transaction is not prepared, although no later incarnation can have ended it.</summary>
-    /// <exception cref="DbException">The database cannot be reached.</exception>
-    public async Task<bool> IsMissingAsync(string name, CancellationToken cancellation)
-    {
-        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
-        {
-            var find = $"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'";
-            return await ScalarAsync(connection, find, cancellation).ConfigureAwait(false) is null
-                && !await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
         }
     }
 
