@@ -102,7 +102,7 @@ public sealed class Consensus : IExtension
     internal Peers Peers { get; }
 
     /// <summary>This node's seat; null unless <c>akka.consensus.in-database</c> is on.</summary>
-    internal SeatKeeper? Seat => (_store as SeatStore)?.Keeper;
+    internal KeeperThread? Seat => (_store as SeatStore)?.Keeper;
 
     /// <summary>Completes when the roles may start. Only a seat may have to be waited for. Never fails.</summary>
     internal Task JournalOpened { get; private set; } = Task.CompletedTask;

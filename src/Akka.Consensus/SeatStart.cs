@@ -50,9 +50,9 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
             """);
     }
 
-    private SeatKeeper Run()
+    private KeeperThread Run()
     {
-        SeatKeeper? keeper = null;
+        KeeperThread? keeper = null;
         try
         {
             while (TryPrepare() is { } problem)
@@ -66,7 +66,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
             {
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
-            keeper = new SeatKeeper(plugins, times, settings.DataDirectory, settings.Group);
+            keeper = new KeeperThread(plugins, times, settings.DataDirectory, settings.Group);
             while (Task.WaitAny([keeper.Chosen, keeper.Hold.Taken], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Taken.Result);
             return keeper;

@@ -18,8 +18,8 @@ internal readonly record struct Farewell(bool IsHandedOver = false, bool IsRemov
 
 /// <summary>
 /// One process's part in the protocol of seats: it takes a seat, confirms it, and releases it. The rules are numbered as in
-/// docs/internals/protocols.md. The shell repeats <see cref="Step"/>, and may run the procedures of a <see cref="DatabaseJournal"/>
-/// between its statements.
+/// docs/internals/protocols.md. A <see cref="SeatKeeper"/> repeats <see cref="Step"/>. The procedures of a
+/// <see cref="DatabaseJournal"/> may run between its statements.
 /// </summary>
 /// <remarks>
 /// An insert proves nothing, because the number of a deleted row is free again. Each phase begins with a read of the last row.

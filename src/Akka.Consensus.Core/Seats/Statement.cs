@@ -65,12 +65,6 @@ internal sealed class DeleteOlderSnapshots(string stream, long number) : Stateme
     public long Number => number;
 }
 
-/// <summary>Waits before a failed statement is repeated.</summary>
-internal sealed class Pause(TimeSpan length) : Statement
-{
-    public TimeSpan Length => length;
-}
-
 /// <summary>Consecutive rows of one stream.</summary>
 internal sealed record RowBatch(string Stream, long First, IReadOnlyList<byte[]> Rows)
 {

@@ -9,7 +9,7 @@ using NodeAddress = Akka.Actor.Address;
 namespace Akka.Consensus.Actors;
 
 /// <summary>Connects a node to its seat: reports its state, takes its peers from the table, and logs what it waits for.</summary>
-internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, SeatKeeper keeper) : ISeatNode
+internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper) : ISeatNode
 {
     private static readonly TimeSpan FailurePatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Client;
 /// so its singletons and shards would neither get their leases nor move. If all nodes lack the database, they wait for it instead.
 /// </summary>
 /// <remarks>A node responds only while its own hold is valid. Stopping is always safe, because the group takes it for a crash.</remarks>
-internal sealed class LoneOutageCheck(ActorSystem system, Consensus consensus, SeatKeeper seat)
+internal sealed class LoneOutageCheck(ActorSystem system, Consensus consensus, KeeperThread seat)
 {
     private const int MaxAsked = 3;
 

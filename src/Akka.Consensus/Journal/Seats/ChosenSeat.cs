@@ -13,9 +13,9 @@ internal sealed class ChosenSeat
     private static readonly ConcurrentDictionary<NodeId, ChosenSeat> Unclaimed = new();
 
     private readonly PosixSignalRegistration[] _signals;
-    private SeatKeeper? _keeper;
+    private KeeperThread? _keeper;
 
-    private ChosenSeat(SeatKeeper keeper)
+    private ChosenSeat(KeeperThread keeper)
     {
         _keeper = keeper;
         _signals = Array.ConvertAll([PosixSignal.SIGTERM, PosixSignal.SIGINT], signal => PosixSignalRegistration.Create(signal, OnSignal));
@@ -23,14 +23,14 @@ internal sealed class ChosenSeat
         AppDomain.CurrentDomain.UnhandledException += OnExit;
     }
 
-    public static void Offer(SeatKeeper keeper) => Unclaimed[keeper.Chosen.Result.Id] = new ChosenSeat(keeper);
+    public static void Offer(KeeperThread keeper) => Unclaimed[keeper.Chosen.Result.Id] = new ChosenSeat(keeper);
 
     public static bool IsOffered(NodeId id) => Unclaimed.ContainsKey(id);
 
     /// <summary>From now on, the caller releases the seat.</summary>
     /// <exception cref="ConsensusConfigurationException">This process has not chosen a seat with that id.</exception>
     /// <exception cref="OperationCanceledException">The process is ending.</exception>
-    public static SeatKeeper Claim(NodeId id)
+    public static KeeperThread Claim(NodeId id)
     {
         if (!Unclaimed.TryRemove(id, out var chosen))
         {

@@ -6,7 +6,7 @@ using Akka.Event;
 namespace Akka.Consensus.Journal.Seats;
 
 /// <summary>A seat's snapshots. Their numbers follow the order of the holders, whatever their clocks say (rule 5).</summary>
-internal sealed class SeatSnapshotTable(SeatKeeper keeper, Seat seat, StatementRunner runner, ExtendedActorSystem system)
+internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, StatementRunner runner, ExtendedActorSystem system)
     : PluginSnapshotTable(keeper.Snapshots, system, new PluginFormat { IsPlain = true }, upgrade: () => { })
 {
     protected override string Prefix => seat.Prefix;

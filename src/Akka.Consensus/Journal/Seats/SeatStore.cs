@@ -5,14 +5,14 @@ using Akka.Event;
 
 namespace Akka.Consensus.Journal.Seats;
 
-/// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="SeatKeeper.Taken"/> (rule 2).</summary>
+/// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="KeeperThread.Taken"/> (rule 2).</summary>
 internal sealed class SeatStore : IJournalStore, IJournalRows
 {
     private readonly Seat _seat;
     private readonly PluginRows _rows;
     private readonly StatementRunner _runner;
 
-    public SeatStore(SeatKeeper keeper)
+    public SeatStore(KeeperThread keeper)
     {
         (Keeper, _seat) = (keeper, keeper.Chosen.Result);
         var events = keeper.Plugins.OpenEvents(IJournalTable.ThreadName);
@@ -20,7 +20,7 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
         _rows = new PluginRows(events, _runner, keeper.Journal, keeper.Rows) { Prefix = _seat.Prefix, Base = _seat.RowBase };
     }
 
-    public SeatKeeper Keeper { get; }
+    public KeeperThread Keeper { get; }
 
     public string Name => $"{_seat.Name} in {Keeper.Plugins.Name}";
 

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Journal.Seats;
 
 /// <summary>The shell of a <see cref="SeatHolder"/>: a thread that runs its steps until the seat is released. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its thread ends with Release. The semaphore has no handle.")]
-internal sealed class SeatKeeper
+internal sealed class KeeperThread
 {
     // A process that is killed after its grace period releases nothing, so it does not try for long.
     private static readonly TimeSpan ReleaseTime = TimeSpan.FromSeconds(5);
@@ -29,7 +29,7 @@ internal sealed class SeatKeeper
     /// <param name="settings">The times.</param>
     /// <param name="dataDirectory">The configured data directory.</param>
     /// <param name="group">The group's name.</param>
-    public SeatKeeper(SeatPlugins plugins, SeatSettings settings, string dataDirectory, string group)
+    public KeeperThread(SeatPlugins plugins, SeatSettings settings, string dataDirectory, string group)
     {
         var process = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;
         (Plugins, _holder, _files) = (plugins, SeatHolder.Create(process, settings), new ProcessFiles(dataDirectory, group, process));

@@ -1,0 +1,62 @@
+namespace Akka.Consensus.Core.Seats;
+
+/// <summary>Drives a <see cref="SeatHolder"/> in its process: first <see cref="Keep"/>, and then <see cref="Release"/>.</summary>
+internal sealed class SeatKeeper(SeatHolder holder)
+{
+    /// <summary>How long a release is attempted. A process that is killed after its grace period releases nothing.</summary>
+    public static readonly TimeSpan ReleaseTime = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan ReleaseRetryInterval = TimeSpan.FromMilliseconds(50);
+
+    private bool _isStopped;
+
+    /// <summary>What to record with the release.</summary>
+    public Farewell Farewell { get; set; }
+
+    /// <summary>Ends <see cref="Keep"/> after its present step.</summary>
+    public void Stop() => _isStopped = true;
+
+    /// <summary>Takes a seat, and confirms it until it is lost or <see cref="Stop"/> is called. The shell may shorten the pauses.</summary>
+    public IEnumerable<Statement> Keep()
+    {
+        while (!_isStopped && holder.Phase != SeatPhase.Ended)
+        {
+            var needsSeat = holder.Phase != SeatPhase.Held;
+            var node = new ReadNode();
+            yield return node;
+            holder.Node = node.Status;
+            if (needsSeat)
+            {
+                var search = new FindExited([.. holder.View.Table.Seats.SelectMany(seat => (long[])[seat.Holder, seat.Successor])]);
+                yield return search;
+                holder.View.Exited = search.Exited;
+            }
+
+            foreach (var statement in holder.Step())
+                yield return statement;
+            var hasSeat = holder.Phase == SeatPhase.Held;
+            if (needsSeat && hasSeat)
+                yield return new DeleteProofs([.. holder.View.Table.Seats.Select(seat => seat.Holder)]);
+            yield return new NotifyNode();
+            yield return new Pause(holder.Interval) { IsRandom = !hasSeat };
+        }
+    }
+
+    /// <summary>Ends the hold, and frees the seat. It fails unless the database confirms that within <see cref="ReleaseTime"/>.</summary>
+    public IEnumerable<Statement> Release(Outcome outcome)
+    {
+        var node = new ReadNode();
+        yield return node;
+        holder.Node = node.Status;
+        for (var now = node.SentAt; now < node.SentAt + ReleaseTime;)
+        {
+            foreach (var statement in holder.Release(Farewell, outcome))
+                yield return statement;
+            if (!outcome.HasFailed)
+                yield break;
+            var pause = new Pause(ReleaseRetryInterval) { IsRandom = true };
+            yield return pause;
+            now = pause.AnsweredAt;
+        }
+    }
+}
