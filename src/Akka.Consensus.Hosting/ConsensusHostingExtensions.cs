@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Consensus.Actors.Setups;
+using Akka.Consensus.Journal.Plugin;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -67,10 +69,10 @@ public static class ConsensusHostingExtensions
         builder.AddHocon(HostStopsAkka, HoconAddMode.Append);
         TlsTransport.SelectIfNeeded(builder);
 
-        // The plugins' DataOptions are the only setups that a seat needs. Others may refer to the application's services.
-        var plugins = ActorSystemSetup.Create([.. builder.Setups.Where(setup => setup.GetType().Name.EndsWith("DataOptionsSetup",
-            StringComparison.Ordinal))]);
-        if (NodeRoles.Of(builder.Configuration.GetOrElse(Config.Empty), plugins) is { IsEmpty: false } roles)
+        // A seat gets only the setups that concern its database. Others may refer to the application's services.
+        var plugins = ActorSystemSetup.Create([.. builder.Setups.Where(setup => setup is StatementInterceptor
+            || setup.GetType().Name.EndsWith("DataOptionsSetup", StringComparison.Ordinal))]);
+        if (NodeSetup.Of(builder.Configuration.GetOrElse(Config.Empty)).Identify(plugins) is { IsEmpty: false } roles)
             builder.AddHocon(roles, HoconAddMode.Prepend);
         if (options.StateMachines.Count > 0)
             builder.AddSetup(new StateMachineSetup(options.StateMachines.AsReadOnly()));
@@ -109,7 +111,7 @@ public static class ConsensusHostingExtensions
         // The ActorSystem may stop much later, after the application's requests and services.
         DependencyResolver.For(system).Resolver.GetService<IHostApplicationLifetime>()?.ApplicationStopping
             .Register(() => Consensus.Get(system).View.IsStopping = true);
-        if (settings.Seats is not null)
+        if (settings.Setup.StopsHost)
             HostStop.WhenNodeFails(system);
         if (!system.Settings.HasCluster)
             throw new ConsensusConfigurationException(

@@ -6,20 +6,22 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Consensus.Hosting;
 
 /// <summary>Stops the host of a node that can no longer serve, so that its supervisor restarts the process.</summary>
-internal static class HostStop
+internal sealed class HostStop : IExtension
 {
-    public static void WhenNodeFails(ActorSystem system)
+    private HostStop(ActorSystem system)
     {
         var host = HostOf(system);
         Consensus.Get(system).Failed
             .ContinueWith(failed => Stop(system, host, $"this node has stopped voting. {failed.Result}"), TaskScheduler.Default);
     }
 
+    /// <summary>Only the first call for an ActorSystem has an effect.</summary>
+    public static void WhenNodeFails(ActorSystem system) => SystemExtension<HostStop>.Of(system, _ => new(system));
+
     public static void WhenNodeEnds(ActorSystem system)
     {
         var host = HostOf(system);
-        if (Consensus.Get(system).Seat is null)
-            WhenNodeFails(system);
+        WhenNodeFails(system);
         Cluster.Cluster.Get(system).RegisterOnMemberRemoved(() =>
         {
             if (CoordinatedShutdown.Get(system).ShutdownReason

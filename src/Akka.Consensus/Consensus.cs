@@ -5,10 +5,9 @@ using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Actors.Restoring;
+using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Seats;
 using Akka.Consensus.Telemetry;
 
 namespace Akka.Consensus;
@@ -48,10 +47,8 @@ public sealed class Consensus : IExtension
         });
         var cluster = Cluster.Cluster.Get(system);
         var isVoter = IsVoter = cluster.SelfRoles.Contains(Settings.Role);
-        if (!isVoter && Settings.Seats is not null)
-            JournalExtension.Get(system); // explains a missing seat, or releases the chosen one with the ActorSystem
-        if (!isVoter && Settings.Name.Length > 0)
-            Settings.CheckVoter();
+        if (!isVoter)
+            Setup.StartWithoutRole(system);
         if (isVoter)
         {
             CheckVoter(cluster);
@@ -86,8 +83,8 @@ public sealed class Consensus : IExtension
             return;
         _failed.Task.ContinueWith(_ => guardian.Tell(Guardian.StopVoting.Instance), TaskScheduler.Default);
         ShutdownHandOver.BeforeShutdown(system, this, guardian);
-        if (!Settings.PeerNames.IsEmpty && !Peers.Identity.IsDrill && Seat is null)
-            PeerSearch.Start(system, Settings.PeerNames, Peers, isNeeded: () => true);
+        if (!Peers.Identity.IsDrill)
+            Setup.SearchPeers(system, Peers);
     }
 
     /// <summary>The settings below <c>akka.consensus</c>.</summary>
@@ -101,8 +98,7 @@ public sealed class Consensus : IExtension
 
     internal Peers Peers { get; }
 
-    /// <summary>This node's seat; null unless <c>akka.consensus.in-database</c> is on.</summary>
-    internal KeeperThread? Seat => (_store as SeatStore)?.Keeper;
+    internal NodeSetup Setup => Settings.Setup;
 
     /// <summary>Completes when the roles may start. Only a seat may have to be waited for. Never fails.</summary>
     internal Task JournalOpened { get; private set; } = Task.CompletedTask;
@@ -147,7 +143,7 @@ public sealed class Consensus : IExtension
     {
         ArgumentNullException.ThrowIfNull(config);
         ArgumentNullException.ThrowIfNull(setup);
-        return NodeRoles.Of(config, setup) is { IsEmpty: false } own ? own.WithFallback(config) : config;
+        return NodeSetup.Of(config).Identify(setup) is { IsEmpty: false } own ? own.WithFallback(config) : config;
     }
 
     /// <summary>
@@ -163,11 +159,11 @@ public sealed class Consensus : IExtension
 
     private void OpenJournal(ExtendedActorSystem system)
     {
-        var store = _store = JournalExtension.Get(system).Store;
+        var store = _store = Setup.OpenJournal(system);
         var roles = Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
             .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id).ToList();
         store.RequireRows(roles);
-        store.Hold.Taken.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
+        store.Hold.Lost.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
         var meter = new RoleMeter(Settings, RolePaths.NameOf(Core.Role.Acceptor));
         store.ReportRetries(problem =>
         {
@@ -175,24 +171,21 @@ public sealed class Consensus : IExtension
             if (LogLimit.Of(system).TryPass("failed write of the journal", out _))
                 system.ConsensusLog().Error("{0}", problem);
         });
-        if (store is not SeatStore seat)
-            return;
-        Peers.Routes.Hold = store.Hold;
         var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         JournalOpened = opened.Task;
-        SeatOpening.RunAsync(system, Settings, seat, roles).ContinueWith(opening =>
+        Setup.PrepareAsync(system, this, roles).ContinueWith(opening =>
         {
             if (opening.Exception?.InnerException is { } failure)
                 GiveUp(system, failure);
             else
                 opened.SetResult();
-        }, TaskScheduler.Default);
+        }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
-    private void GiveUp(ActorSystem system, Exception taken)
+    private void GiveUp(ActorSystem system, Exception reason)
     {
-        system.ConsensusLog().Error("This voter has stopped permanently. {0}", taken.Message);
-        Fail($"This voter has stopped permanently. {taken.Message}");
+        system.ConsensusLog().Error("This voter has stopped permanently. {0}", reason.Message);
+        Fail($"This voter has stopped permanently. {reason.Message}");
     }
 
     /// <summary>A member of a cluster ignores later joins, such as those of Cluster Bootstrap and of the application.</summary>
@@ -222,7 +215,7 @@ public sealed class Consensus : IExtension
 
     private void CheckVoter(Cluster.Cluster cluster)
     {
-        Settings.CheckVoter();
+        Setup.CheckVoter();
         RequireRole(cluster, ConsensusSettings.RoleOf(Settings.NodeId));
         if (Settings.StartsOutside)
             RequireRole(cluster, ConsensusSettings.RoleOfGroup(Settings.Group));

@@ -1,13 +1,13 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Akka.Configuration;
+using Akka.Consensus.Actors.Seats;
+using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
@@ -20,7 +20,7 @@ public sealed class ConsensusConfigurationException(string message) : Exception(
 
 // To add a setting:
 // 1. Add the key to reference.conf, because a node refuses keys that this file lacks. Name it in docs/reference/configuration.md.
-// 2. Read and check it here, or in JournalSettings. The key max-questions is an example.
+// 2. Read it here, or in CoreSettings, JournalSettings or SeatOptions. The key max-questions is an example. SettingChecks compares keys.
 // 3. If a core needs it, add it with the same default to GroupSettings or ClientSettings. Let the simulator vary it in LogPlan.
 // 4. If hosts should set it in code, add it to ConsensusOptions.
 
@@ -29,16 +29,10 @@ public sealed class ConsensusSettings
 {
     private const string RolePrefix = "consensus-node.";
 
-    private const int StandardFrame = 128_000;
-
-    // The largest snapshot chunk that a node reads. Chunks are as large as batches.
-    private const int MaxPiece = 1024 * 1024;
-
-    // Room in a message for everything but the batch.
-    private const int Headroom = 16 * 1024;
-
-    private ConsensusSettings(Config config, bool hasGroupKey)
+    private ConsensusSettings(Config system)
     {
+        var config = system.GetConfig("akka.consensus");
+        HasGroupKey = GroupKey.TextOf(system).Length > 0;
         Group = Required(config, "group");
         NodeId = new NodeId(config.GetString("node-id", ""));
         Members = [.. config.GetStringList("members", []).Select(m => new NodeId(m))];
@@ -57,7 +51,6 @@ public sealed class ConsensusSettings
             ? DataDirectoryPath.Expand(folder)
             : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty.");
         WitnessDirectory = DataDirectoryPath.Expand(config.GetString("witness-dir", "") ?? "");
-        HasGroupKey = hasGroupKey;
         Journal = JournalSettings.Create(config);
         HeartbeatInterval = Positive(config, "heartbeat-interval");
         HandOverTimeout = Positive(config, "hand-over-timeout");
@@ -68,74 +61,22 @@ public sealed class ConsensusSettings
         MonitorsConnections = config.GetSwitch("akka-workarounds", Section) && config.GetSwitch("connection-monitor", Section);
         MinBackoff = Positive(config, "restart.min-backoff");
         MaxBackoff = Positive(config, "restart.max-backoff");
-        var swaps = config.GetString("auto-replace-after", "").Equals("auto", StringComparison.OrdinalIgnoreCase);
-        Limits = new GroupSettings
-        {
-            Release = ProductVersion.Version,
-            HasSeats = Journal.InDatabase,
-            MayBootstrap = Name.Length > 0 && !Join && !Journal.InDatabase
-                && (BootstrapNodes.IsEmpty || BootstrapNodes.Contains(Name)),
-            ElectionTimeout = Positive(config, "election-timeout"),
-            SwapsUnresponsiveVoters = swaps,
-            AutoReplaceAfter = swaps || SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false
-                ? null
-                : Positive(config, "auto-replace-after"),
-            MaxLearners = AtLeast(0, config, "max-learners"),
-            MaxBatchBytes = Bytes(config, "max-batch-bytes"),
-            MaxInFlightBytes = Bytes(config, "max-in-flight-bytes"),
-            MaxSendDelay = config.GetDuration("max-send-delay", Section),
-            MaxPendingEntries = AtLeastOne(config, "max-pending"),
-            MaxPendingBytes = Bytes(config, "max-pending-bytes"),
-            MaxQuestions = AtLeastOne(config, "max-questions"),
-            MaxWatches = AtLeastOne(config, "max-watches"),
-            OperatorSecret = new AcceptedSecret(LockClientSettings.OperatorTextOf(config.GetString("operator-secret"))),
-            SnapshotInterval = AtLeastOne(config, "snapshot-interval"),
-            TailEntries = Read("log-tail", () => config.GetInt("log-tail")),
-            TrimInterval = AtLeastOne(config, "trim-interval"),
-        };
+        Setup = NodeSetup.Of(system, this);
+        Limits = Setup.Complete(CoreSettings.OfGroup(config));
         ContactPoints = [.. config.GetStringList("client.contact-points", [])];
         RequestTimeout = Positive(config, "client.request-timeout");
         LeaveTimeout = Positive(config, "client.leave-timeout");
         ObserveInterval = Positive(config, "client.observe-interval");
         ClientTick = Positive(config, "client.tick-interval");
-        Client = new ClientSettings
-        {
-            SessionTimeToLive = Positive(config, "client.session-ttl"),
-            ClockDrift = Read("client.clock-drift", () => config.GetDouble("client.clock-drift")),
-            RetryInterval = Positive(config, "client.retry-interval"),
-            MaxKeepAliveInterval = Positive(config, "client.max-keep-alive-interval"),
-            MinBackoff = Positive(config, "client.min-backoff"),
-            MaxBackoff = Positive(config, "client.max-backoff"),
-            MaxOperations = AtLeastOne(config, "client.max-operations"),
-            FailsEarlyOnHotLock = config.GetSwitch("client.fail-early-on-hot-lock", Section),
-            MaxQueries = AtLeastOne(config, "client.max-queries"),
-            OperatorSecret = OperatorSecret(config),
-        };
-        TakeoverWait = Positive(config, "seats.takeover-wait");
-        Seats = Journal.InDatabase ? new SeatSettings(TakeoverWait, Client.ClockDrift) : null;
-        DeleteDelay = Positive(config, "seats.delete-delay");
-        RestoreFrom = DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? "");
-        Commit = new CommitSettings
-        {
-            RetryInterval = Positive(config, "transactions.retry-interval"),
-            SuspicionTimeout = Positive(config, "transactions.suspicion-timeout"),
-            MaxActive = AtLeastOne(config, "transactions.max-active"),
-            MaxWaitingCalls = AtLeastOne(config, "transactions.max-waiting"),
-            MaxAttempts = AtLeastOne(config, "transactions.max-concurrent"),
-            CommandTimeout = Positive(config, "transactions.command-timeout"),
-            IdRetention = Positive(config, "transactions.id-retention"),
-            OutcomeRetention = new[] { new CommitSettings().Patience, Positive(config, "transactions.id-retention") }.Max(),
-            MaxReceiptBytes = Bytes(config, "transactions.max-id-memory"),
-            MaxAnswerDelay = new[] { new CommitSettings().MaxAnswerDelay, RequestTimeout / 2 }.Min(),
-            OperatorSecret = Limits.OperatorSecret,
-        };
+        Client = CoreSettings.OfClient(config);
+        Seats = SeatOptions.Read(config, Client.ClockDrift);
+        Commit = CoreSettings.OfTransactions(config, RequestTimeout, Limits.OperatorSecret);
         RefusesDroppedData = config.GetSwitch("transactions.refuse-dropped-data", Section);
         TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");
         PruneEventsAfter = Retention(config, "transactions.prune-events-after");
         AcceptsMissingEvents = Texts(config, "transactions.accept-missing-events").ToFrozenSet();
         CopiesMutableState = config.GetSwitch("transactions.copy-mutable-state", Section);
-        Check();
     }
 
     /// <summary>The name of the replicated log.</summary>
@@ -181,7 +122,7 @@ public sealed class ConsensusSettings
     internal bool IsForDevelopment { get; }
 
     /// <summary>Whether a new journal of this node belongs to no group.</summary>
-    internal bool StartsOutside => Join || Name.Length > 0;
+    internal bool StartsOutside => Join || Setup.ManagesMembers;
 
     /// <summary>The cluster role of the voters.</summary>
     public string Role { get; }
@@ -195,17 +136,10 @@ public sealed class ConsensusSettings
     /// <summary>The database of the journal.</summary>
     internal JournalSettings Journal { get; }
 
-    /// <inheritdoc cref="SeatSettings.TakeoverWait"/>
-    internal TimeSpan TakeoverWait { get; }
+    /// <summary>How this process takes part in its group. Each ActorSystem has its own.</summary>
+    internal NodeSetup Setup { get; }
 
-    /// <summary>The times of this node's seat; null unless <c>akka.consensus.in-database</c> is on.</summary>
-    internal SeatSettings? Seats { get; }
-
-    /// <summary>How long a seat keeps the rows that a checkpoint has replaced.</summary>
-    internal TimeSpan DeleteDelay { get; }
-
-    /// <summary>The backup from which a group with seats begins; empty for none.</summary>
-    internal string RestoreFrom { get; }
+    internal SeatOptions Seats { get; }
 
     /// <summary>The time between two heartbeats.</summary>
     public TimeSpan HeartbeatInterval { get; }
@@ -317,133 +251,15 @@ public sealed class ConsensusSettings
     public static ConsensusSettings Create(Config system)
     {
         UnknownKeys.Refuse(system.GetConfig("akka.consensus"), ReferenceConfig.Read().GetConfig("akka.consensus"));
-        var settings = new ConsensusSettings(system.GetConfig("akka.consensus"), GroupKey.TextOf(system).Length > 0);
-        var frame = Math.Min(system.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", null) ?? StandardFrame, MaxPiece);
-        if (frame < StandardFrame)
-        {
-            throw new ConsensusConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size is {frame}b, but must be at least "
-                + $"{StandardFrame}b (Akka's default). Otherwise the largest messages cannot be delivered.");
-        }
-
-        if (settings.Limits.MaxBatchBytes > frame - Headroom)
-        {
-            throw new ConsensusConfigurationException($"akka.consensus.max-batch-bytes must be at least {Headroom} bytes less than the "
-                + $"maximum frame size of {frame} bytes. Otherwise a batch cannot be delivered.");
-        }
-
+        var settings = new ConsensusSettings(system);
+        SettingChecks.CheckValues(settings);
+        SettingChecks.CheckFrameSize(settings, system);
         return settings;
-    }
-
-    /// <summary>Checks what only a voter needs: an id that is a founder's, unless the node joins.</summary>
-    /// <exception cref="ConsensusConfigurationException">The node cannot vote with these settings.</exception>
-    internal void CheckVoter()
-    {
-        if (Name.Length > 0 && NodeName.Of(NodeId) != Name)
-        {
-            throw new ConsensusConfigurationException("akka.consensus.name is set, so this node's id comes from its data directory. Do not "
-                + "set akka.consensus.node-id. "
-                + "Create the ActorSystem with Consensus.Identify(config), or call WithConsensus after the name is configured.");
-        }
-
-        if (NodeId.Value.Length == 0)
-            throw new ConsensusConfigurationException($"A node with the cluster role '{Role}' votes. Set akka.consensus.node-id.");
-        if (!Members.Contains(NodeId) && !StartsOutside)
-        {
-            throw new ConsensusConfigurationException(
-                $"'{NodeId}' is not one of akka.consensus.members ({string.Join(", ", Members)}). "
-                + "Correct node-id or members, or set akka.consensus.join = on (node --join) to add this node to a running group.");
-        }
-    }
-
-    private void Check()
-    {
-        if (Members.Append(NodeId).FirstOrDefault(m => m.Value.Length > 0 && !m.IsSound) is { Value: { } id })
-            throw new ConsensusConfigurationException($"The id '{id}' in akka.consensus.node-id or akka.consensus.members must have at "
-                + $"most {NodeId.MaxLength} characters of valid UTF-16.");
-        if (Seats is not null)
-            CheckSeats(Seats);
-        if (Name.Length > 0 || Seats is not null)
-            CheckNamed();
-        if (Environment.Length > 0)
-            CheckEnvironment();
-        if (BootstrapNodes.FirstOrDefault(name => name.Any(c => c == NodeName.Separator || char.IsWhiteSpace(c))) is { } notAName)
-        {
-            throw new ConsensusConfigurationException($"akka.consensus.bootstrap-nodes contains '{notAName}', which is not the name of a "
-                + "node. List the values of akka.consensus.name, such as [\"pod-0\", \"pod-1\", \"pod-2\"].");
-        }
-
-        if (Members.Distinct().Count() != Members.Length)
-            throw new ConsensusConfigurationException("akka.consensus.members lists a node twice. Every voter needs a unique id.");
-        if (Limits.ElectionTimeout < HeartbeatInterval * 3)
-            throw new ConsensusConfigurationException("akka.consensus.election-timeout must be at least three times heartbeat-interval.");
-        if (Limits.MaxSendDelay < TimeSpan.Zero || Limits.MaxSendDelay > TimeSpan.FromMilliseconds(100))
-            throw new ConsensusConfigurationException("akka.consensus.max-send-delay must be from 0ms to 100ms.");
-        if (Limits.AutoReplaceAfter < Limits.ElectionTimeout * 3)
-            throw new ConsensusConfigurationException("akka.consensus.auto-replace-after must be at least three times election-timeout.");
-        if (Client.SessionTimeToLive < SessionTable.MinTimeToLive || Client.SessionTimeToLive > SessionTable.MaxTimeToLive)
-            throw new ConsensusConfigurationException("akka.consensus.client.session-ttl must be between 500ms and 1 day.");
-        if (Limits.TailEntries < 0)
-            throw new ConsensusConfigurationException("akka.consensus.log-tail must not be negative.");
-        if (Client.MaxBackoff < Client.MinBackoff)
-            throw new ConsensusConfigurationException(
-                "akka.consensus.client.max-backoff must not be shorter than akka.consensus.client.min-backoff.");
-        if (Client.ClockDrift is not (>= 0 and <= 0.25))
-            throw new ConsensusConfigurationException("akka.consensus.client.clock-drift must be between 0 and 0.25.");
-        foreach (var contact in ContactPoints)
-        {
-            if (!Akka.Actor.Address.TryParse(contact, out var address) || !address.HasGlobalScope)
-            {
-                throw new ConsensusConfigurationException(
-                    $"akka.consensus.client.contact-points contains '{contact}', which is not an address such as "
-                    + "akka.tcp://consensus@127.0.0.1:4053.");
-            }
-        }
-    }
-
-    private void CheckEnvironment()
-    {
-        if (Environment.Length > 64 || !Environment.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-            throw new ConsensusConfigurationException($"{Section}environment must have at most 64 letters, digits, '-' and '_'.");
-        if (ContactPoints.IsEmpty && !IsForDevelopment)
-            throw new ConsensusConfigurationException($"{Section}environment requires client.contact-points. Set those, or remove it.");
     }
 
     private static Actor.Address SeedOf(string text) => Actor.Address.TryParse(text, out var seed) && seed.HasGlobalScope
         ? seed
         : throw new ConsensusConfigurationException($"The seed node '{text}' is not an address such as akka.tcp://shop@10.0.0.1:4053.");
-
-    private void CheckSeats(SeatSettings seats)
-    {
-        var conflict = !Members.IsEmpty ? "members" : Join ? "join" : !BootstrapNodes.IsEmpty ? "bootstrap-nodes"
-            : !ContactPoints.IsEmpty ? "client.contact-points" : null;
-        if (conflict is not null)
-            throw new ConsensusConfigurationException($"{Section}in-database takes the place of {Section}{conflict}. Remove one of them.");
-        if (int.IsEvenInteger(Voters))
-            throw new ConsensusConfigurationException($"With {Section}in-database, {Section}voters must be odd. Use {Voters + 1}.");
-        if (seats.TakeoverWait < 5 * seats.PollInterval)
-            throw new ConsensusConfigurationException($"{Section}seats.takeover-wait must be at least 5s.");
-    }
-
-    private void CheckNamed()
-    {
-        if (!Members.IsEmpty)
-            throw new ConsensusConfigurationException("akka.consensus.members must be empty if akka.consensus.name is set. "
-                + "Set akka.consensus.voters to the number of voters instead.");
-        if (Voters > Membership.MaxMembers / 2)
-            throw new ConsensusConfigurationException($"akka.consensus.voters must be at most {Membership.MaxMembers / 2}.");
-        if (MaxVoters > Membership.MaxMembers / 2 || int.IsOddInteger(MaxVoters - Voters))
-        {
-            throw new ConsensusConfigurationException($"akka.consensus.max-voters must be at most {Membership.MaxMembers / 2}, and exceed "
-                + $"akka.consensus.voters by an even number, because voters are added in pairs. Use {Voters + 2}, for example.");
-        }
-
-        if (FounderMaps.Names is [var map, ..])
-        {
-            throw new ConsensusConfigurationException($"akka.consensus.maps.{map} keeps its copies on a fixed list of voters, which nodes "
-                + (Seats is null ? "with akka.consensus.name do not have. Use the strategy paxos, or configure node-id and members."
-                    : "with seats do not have. Use the strategy paxos."));
-        }
-    }
 
     private static FounderMaps ReadFounderMaps(Config config, IEnumerable<NodeId> founders)
     {
@@ -460,6 +276,4 @@ public sealed class ConsensusSettings
                 $"akka.consensus.{key} must have at most {NodeId.MaxLength} characters of valid UTF-16.");
         return value.Length > 0 ? value : throw new ConsensusConfigurationException($"akka.consensus.{key} must not be empty.");
     }
-
-    private static ClientSecret OperatorSecret(Config config) => LockClientSettings.OperatorSecretOf(config.GetString("operator-secret"));
 }

@@ -40,7 +40,7 @@ internal static class NodeCommand
         _ = Task.Run(() => RuntimeHelpers.RunClassConstructor(typeof(MessageLimits<Serialization.Proto.Packet>).TypeHandle));
 
         // Before the folder and the port are taken, whose errors would hide this one.
-        ConsensusSettings.Create(settings.Config.WithFallback(Consensus.DefaultConfig())).CheckVoter();
+        ConsensusSettings.Create(settings.Config.WithFallback(Consensus.DefaultConfig())).Setup.CheckVoter();
         using var interruption = new Interruption();
         if (OperatingSystem.IsWindows() && NodeLog.Own is not null)
             interruption.ListenToInput();

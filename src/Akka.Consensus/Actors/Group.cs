@@ -32,13 +32,10 @@ internal sealed class Group : UntypedActor
         _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared)
         {
             HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-            HasFormerJournal = Journal.JournalExtension.Get(Context.System).Store.HasFormerJournal,
             ResetFloor = settings.IsForDevelopment
                 ? Core.Members.BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch)
                 : null,
             SerialFloor = settings.IsForDevelopment ? (long)(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMicroseconds : 0,
-            HasStoodBy = consensus.Seat is null && Journal.StandByMark.Exists(settings.DataDirectory),
-            IsFounder = consensus.Seat?.Read(holder => holder.IsFounder) == true,
         };
         Supervise(Role.Acceptor, NewAcceptor);
         Supervise(Role.Learner, NewLearner);

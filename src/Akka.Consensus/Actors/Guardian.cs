@@ -38,7 +38,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             return;
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
         _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
-        _file = consensus.Seat is null ? new PeerFile(consensus.Settings.DataDirectory, _log) : null;
+        _file = consensus.Setup.OpenPeerFile(_log);
         var discovery = consensus.Peers.Discovery;
         discovery.Remembered = _file?.Addresses ?? discovery.Remembered;
         discovery.Seeds = [.. _cluster.Settings.SeedNodes, .. consensus.Settings.SeedNodes, .. discovery.Remembered.Values];
@@ -67,7 +67,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         }
 
         // Other processes connect as soon as they have this one's address, so it is published only after the subscription.
-        _consensus.Seat?.Attach(new SeatNode((ExtendedActorSystem)Context.System, _consensus, _consensus.Seat));
+        _consensus.Setup.PublishAddress((ExtendedActorSystem)Context.System, _consensus);
         if (_router is not null && !peers.Identity.IsDrill)
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }

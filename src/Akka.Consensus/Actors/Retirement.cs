@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
-using Akka.Consensus.Journal;
 using Akka.Event;
 
 namespace Akka.Consensus.Actors;
@@ -31,10 +30,7 @@ internal sealed class Retirement(ActorSystem system, Consensus consensus, IActor
         var reason = $"{consensus.Settings.NodeId} was removed from the group. Restart this process to rejoin under a new id.";
         try
         {
-            if (consensus.Seat is { } seat)
-                seat.Farewell = new Core.Seats.Farewell(IsHandedOver: true, IsRemoved: true);
-            else
-                NodeIdentity.MarkRemoved(consensus.Settings.DataDirectory, consensus.Settings.NodeId);
+            consensus.Setup.MarkRemoved();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -329,13 +329,12 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         });
     }
 
-    /// <summary>A seat shares its table with the application, whose live queries take a deleted new row for an uncommitted one.</summary>
     private void Sweep(long upTo)
     {
-        if (_consensus.Seat is null)
-            _sweeper.SweepUpTo(upTo);
+        if (_consensus.Setup.DeleteDelay is { } delay)
+            Timers.StartSingleTimer(key: upTo, new SweepDue(upTo), delay);
         else
-            Timers.StartSingleTimer(key: upTo, new SweepDue(upTo), _consensus.Settings.DeleteDelay);
+            _sweeper.SweepUpTo(upTo);
     }
 
     private void Saved(TimeSpan now, bool isDurable) =>
@@ -358,12 +357,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     private void GiveUp(Exception reason)
     {
-        if (reason is JournalCorruptException && _consensus.Seat is { } seat)
-        {
-            seat.Farewell = new Core.Seats.Farewell(IsDamaged: true);
-            reason = JournalFailures.OfSeat(reason);
-        }
-
+        if (reason is JournalCorruptException damage)
+            reason = _consensus.Setup.MarkDamaged(damage);
         _log.Error(reason is JournalException ? null : reason, "The {0} has stopped permanently. {1}", _self.Role, reason.Message);
         _consensus.Fail($"The {RolePaths.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
         Context.Stop(Self);

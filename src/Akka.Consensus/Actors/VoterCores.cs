@@ -26,15 +26,6 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
 {
     private readonly GroupSettings _limits = settings.Limits;
 
-    /// <inheritdoc cref="Journal.IJournalStore.HasFormerJournal"/>
-    public bool HasFormerJournal { get; init; }
-
-    /// <summary>With seats, whether this node is the one that bootstraps the group. See <see cref="SeatBootstrap"/>.</summary>
-    public bool IsFounder { get; init; }
-
-    /// <summary>See <see cref="Journal.StandByMark"/>.</summary>
-    public bool HasStoodBy { get; init; }
-
     /// <inheritdoc cref="GroupSettings.HeapBytes"/>
     public long HeapBytes { get; init; } = long.MaxValue;
 
@@ -59,23 +50,12 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             [new SessionMonitor(), new DelayMonitor(), installer, machines],
             new HandOver(_limits), new ReadIndexQueue(_limits))
         {
-            WallClock = _limits.HasSeats ? () => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch : null,
+            WallClock = settings.Setup.WallClock,
         };
         (role.ResetFloor, ResetFloor) = (ResetFloor, null);
-        var voters = settings.Name.Length > 0 ? settings.Voters : 0;
-        var bootstrap = _limits.HasSeats
-            ? new SeatBootstrap(self, voters, _limits.ElectionTimeout, IsFounder)
-            : new Bootstrap(self, voters, _limits.ElectionTimeout)
-            {
-                IsAllowed = !settings.Join,
-                HasFormerJournal = HasFormerJournal,
-                Names = settings.BootstrapNodes,
-            };
-        if (HasStoodBy)
-            bootstrap.MeetMember();
-        var roster = new Roster(self, bootstrap, _limits.ElectionTimeout)
+        var roster = new Roster(self, settings.Setup.NewBootstrap(self), _limits.ElectionTimeout)
         {
-            ExtraVoters = voters > 0 ? settings.MaxVoters - voters : 0,
+            ExtraVoters = settings.Setup.ManagesMembers ? settings.MaxVoters - settings.Voters : 0,
             Zone = settings.Zone,
         };
         var reconfigurer = new Reconfigurer(self, role, _limits)

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
@@ -85,7 +86,7 @@ public sealed class ConsensusMembers : IConsensusMembers
                 if (answer.NotVoting(wanted).FirstOrDefault() is not { } voter)
                     return Describe(answer);
                 if (Clock.Now >= (deadline ??= Clock.Now + _client.Timeout))
-                    throw new OperationRefusedException(WhyNotVoting(voter));
+                    throw new OperationRefusedException(WhyNotVoting(voter, answer.Membership.Level));
             }
 
             progress?.Report(Describe(answer));
@@ -125,11 +126,9 @@ public sealed class ConsensusMembers : IConsensusMembers
             cancellationToken).ConfigureAwait(false);
     }
 
-    private static string WhyNotVoting(MemberProgress voter) => $"{voter.Id} is a voter, but does not vote. " + (voter.IsHeard
+    private static string WhyNotVoting(MemberProgress voter, int format) => $"{voter.Id} is a voter, but does not vote. " + (voter.IsHeard
         ? "The node is reachable, but does not store new entries. See its log, then repair it or replace it with a node that has a new id."
-        : Core.Seats.Seat.IsIdOfSeat(voter.Id.Value) ? "No process runs on its seat. Start another replica."
-        : "The node is unreachable, or has lost its journal. Start it with its own data directory. "
-          + "If that is lost, replace it with a node that has a new id.");
+        : Remedies.ForGroup(format).UnreachableNewVoter);
 
     private static GroupMembers Describe(MembersAnswer answer) => new(answer.Membership.Configuration, answer.Leader.Value,
         answer.Membership.IsChanging,

@@ -50,8 +50,6 @@ internal sealed class ClientTransports : IExtension
     {
         var consensus = Consensus.Get(system);
         var settings = consensus.Settings;
-        if (consensus.Seat is { } seat)
-            _ = Task.Run(new LoneOutageCheck(system, consensus, seat).RunAsync);
         if (settings.ContactPoints.IsEmpty)
         {
             return system.Settings.HasCluster

@@ -1,7 +1,7 @@
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Members;
-using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Inspection;
@@ -12,15 +12,12 @@ internal static class Diagnosis
     public static GroupSummary Of(GroupStatus status, bool hasQuorum, Contention? contention)
     {
         var voters = status.Members.Count;
-        var hasSeats = status.Level >= Versions.Fifth && status.Members.All(m => Seat.IsIdOfSeat(m.Id));
+        var remedies = Remedies.ForGroup(status.Level);
         if (!hasQuorum)
         {
             var silent = status.Members.Where(m => !m.Reachable).Select(m => m.Id).ToList();
             var remedy = silent.Count > 0
-                ? $"{status.AnsweredBy} cannot reach {string.Join(", ", silent)}. " + (hasSeats
-                    ? "Start more replicas, or fix the network or the database. A crashed voter's seat is free after takeover-wait."
-                    : "Start the nodes that are down, or fix the network. If a majority has lost its data, see akka-consensus recover "
-                      + "--help.")
+                ? $"{status.AnsweredBy} cannot reach {string.Join(", ", silent)}. {remedies.UnreachableMajority}"
                 : "If this persists for more than a few seconds, see the nodes' logs.";
             return new GroupSummary(IsHealthy: false,
                 $"The group has no quorum. No lock is granted until {voters / 2 + 1} of the {voters} voters are available.",
@@ -36,7 +33,7 @@ internal static class Diagnosis
             .. SecondGroup.Problems(status.ForeignMembers),
             .. sick.Select(m => m.Reachable
                 ? $"{m.Id} is not healthy. {HealthReading.Fault(m.Health)}"
-                : $"{m.Id} is unreachable. {(hasSeats ? "Start another replica." : "Start it, or replace it if its disk is lost.")}"),
+                : $"{m.Id} is unreachable. {remedies.UnreachableVoter}"),
             .. status.StateMachines.Where(m => m.Problem is not null).GroupBy(m => m.Problem!, m => m.Node)
                 .Select(nodes => $"On {string.Join(", ", nodes)}: {nodes.Key.TrimEnd('.')}."),
             .. status.TransactionProblems.Where(problem => !ParticipantProblems.IsNotice(problem)),

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Consensus.Journal.Postgres;
-using Akka.Consensus.Journal.Seats;
 
 namespace Akka.Consensus.Journal;
 
@@ -27,14 +26,14 @@ internal sealed class JournalExtension : IExtension
     private readonly Lock _gate = new();
     private bool _isClosing;
 
-    private JournalExtension(ExtendedActorSystem system, IJournalStore store, string directory)
+    private JournalExtension(ExtendedActorSystem system, IJournalStore store)
     {
         _system = system;
-        _directory = directory;
+        _directory = Path.GetFullPath(SettingsOf(system).DataDirectory);
         Store = store;
         Journal = store.OpenTable(system);
         Snapshots = store.OpenSnapshotTable(system);
-        Holders[directory] = this;
+        Holders[_directory] = this;
         system.RegisterOnTermination(Close);
         if (system.Settings.CoordinatedShutdownTerminateActorSystem)
         {
@@ -64,8 +63,10 @@ internal sealed class JournalExtension : IExtension
 
     /// <summary>Gets the extension of an ActorSystem. The first call opens the journal. Thread-safe.</summary>
     /// <param name="system">The ActorSystem. Its configuration must include the library's defaults.</param>
+    /// <param name="open">Opens a store that is not tied to the data directory; null for the configured one.</param>
     /// <exception cref="JournalException">The journal cannot be used. Later calls throw the same exception.</exception>
-    public static JournalExtension Get(ActorSystem system) => SystemExtension<JournalExtension>.Of(system, Open);
+    public static JournalExtension Get(ActorSystem system, Func<IJournalStore>? open = null) =>
+        SystemExtension<JournalExtension>.Of(system, extended => new JournalExtension(extended, open?.Invoke() ?? Open(extended)));
 
     /// <summary>Opens another file in the data directory, for a thread that may outlive the ActorSystem.</summary>
     /// <returns>Null if the journal is closed, because the directory may have been deleted, or may belong to another process.</returns>
@@ -76,16 +77,15 @@ internal sealed class JournalExtension : IExtension
             return _isClosing ? null : open();
     }
 
-    private static JournalExtension Open(ExtendedActorSystem system)
+    private static JournalSettings SettingsOf(ActorSystem system) =>
+        JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
+
+    private static IJournalStore Open(ExtendedActorSystem system)
     {
-        var settings = JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
+        var settings = SettingsOf(system);
         var directory = Path.GetFullPath(settings.DataDirectory);
         if (settings.InDatabase)
-        {
-            var seat = ChosenSeat.Claim(new Core.NodeId(system.Settings.Config.GetString("akka.consensus.node-id")));
-            return new JournalExtension(system, new SeatStore(seat), directory);
-        }
-
+            throw new JournalException("With akka.consensus.in-database, only Consensus.Get can open the journal. Call it first.");
         if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
         {
             throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin. "
@@ -101,7 +101,7 @@ internal sealed class JournalExtension : IExtension
         };
         if (store.Notice is { } notice)
             system.ConsensusLog().Warning("{0}", notice);
-        return new JournalExtension(system, store, directory);
+        return store;
     }
 
     /// <summary>

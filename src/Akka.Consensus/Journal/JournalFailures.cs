@@ -8,12 +8,8 @@ namespace Akka.Consensus.Journal;
 /// <summary>Explains problems with a journal to an operator, for any kind of store.</summary>
 internal static class JournalFailures
 {
-    private const string MustNotVote = "This node must not vote.";
-
-    /// <summary>The same damage, with the remedy for a seat.</summary>
-    public static JournalException OfSeat(Exception damage) => new(
-        $"{damage.Message.Split(MustNotVote)[0]}No process takes this seat again until the group has removed its node. Restart this "
-        + "process. If half or more of the voters' journals are damaged, stop all replicas and restore the database.", damage);
+    /// <summary>Begins the remedy of <see cref="Damaged"/>.</summary>
+    public const string MustNotVote = "This node must not vote.";
 
     /// <summary>The journal's content is damaged.</summary>
     /// <param name="journal">The journal's file or database.</param>

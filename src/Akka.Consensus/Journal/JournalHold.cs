@@ -22,16 +22,16 @@ internal sealed class JournalHold
     /// <summary>The time between two confirmations.</summary>
     public static readonly TimeSpan ConfirmInterval = TimeSpan.FromSeconds(1);
 
-    private readonly TaskCompletionSource<JournalException> _taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<JournalException> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _until;
 
     /// <summary>
     /// Completes when another process has taken the journal, with the reason for the operator. This process must not vote any more.
     /// </summary>
-    public Task<JournalException> Taken => _taken.Task;
+    public Task<JournalException> Lost => _lost.Task;
 
     /// <summary>Whether this process may vote and answer requests.</summary>
-    public bool IsConfirmed => !Taken.IsCompleted && Now.Ticks < Volatile.Read(ref _until);
+    public bool IsConfirmed => !Lost.IsCompleted && Now.Ticks < Volatile.Read(ref _until);
 
     /// <summary>The time on this process's monotonic clock.</summary>
     public static TimeSpan Now => Stopwatch.GetElapsedTime(0, Stopwatch.GetTimestamp());
@@ -44,13 +44,13 @@ internal sealed class JournalHold
     public void HoldUntil(TimeSpan end) => Volatile.Write(ref _until, end.Ticks);
 
     /// <summary>Another process has taken the journal, or may have.</summary>
-    public void Lose(JournalException reason) => _taken.TrySetResult(reason);
+    public void Lose(JournalException reason) => _lost.TrySetResult(reason);
 
     /// <summary>Waits until the former process has certainly stopped.</summary>
     /// <exception cref="JournalException">The hold was lost in the meantime.</exception>
     public void WaitForFormerHolder()
     {
-        if (Taken.Wait(TakeOverWait))
-            throw Taken.Result;
+        if (Lost.Wait(TakeOverWait))
+            throw Lost.Result;
     }
 }

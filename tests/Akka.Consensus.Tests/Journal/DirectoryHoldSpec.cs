@@ -20,7 +20,7 @@ public sealed class DirectoryHoldSpec : TestBed
         if (isReplaced)
             await File.WriteAllTextAsync(Lock, "");
 
-        Assert.Contains($"The lock file '{Lock}' was deleted or replaced", (await directory.Hold.Taken.WaitAsync(Patience)).Message,
+        Assert.Contains($"The lock file '{Lock}' was deleted or replaced", (await directory.Hold.Lost.WaitAsync(Patience)).Message,
             StringComparison.Ordinal);
         Assert.False(directory.Hold.IsConfirmed);
     }
@@ -34,7 +34,7 @@ public sealed class DirectoryHoldSpec : TestBed
         directory.Confirm();
 
         Assert.True(directory.Hold.IsConfirmed);
-        Assert.False(directory.Hold.Taken.IsCompleted);
+        Assert.False(directory.Hold.Lost.IsCompleted);
     }
 
     [Fact(DisplayName = "After the lock file is deleted, a second process should not vote until the first has certainly stopped")]

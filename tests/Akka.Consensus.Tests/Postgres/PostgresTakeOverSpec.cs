@@ -58,7 +58,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : TestBed
         proxy.IsBlackhole = false;
         await UntilAsync(() => store.Hold.IsConfirmed);
 
-        Assert.False(store.Hold.Taken.IsCompleted);
+        Assert.False(store.Hold.Lost.IsCompleted);
     }
 
     [Fact(DisplayName = "A process should wait before it reads a database only if the previous holder did not release it")]
@@ -86,7 +86,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : TestBed
 
         server.Execute(_database, "UPDATE akka_consensus_voter SET holder = 'another'");
 
-        Assert.Contains("in use by another process", (await store.Hold.Taken.WaitAsync(Patience)).Message, StringComparison.Ordinal);
+        Assert.Contains("in use by another process", (await store.Hold.Lost.WaitAsync(Patience)).Message, StringComparison.Ordinal);
         Assert.False(store.Hold.IsConfirmed);
     }
 

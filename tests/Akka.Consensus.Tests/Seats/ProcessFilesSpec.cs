@@ -1,4 +1,4 @@
-using Akka.Consensus.Journal.Seats;
+using Akka.Consensus.Actors.Seats;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
+using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
 using Akka.Event;
@@ -34,6 +35,8 @@ internal sealed class Replica : IAsyncDisposable
     public ActorSystem System => _host.System();
 
     public Consensus Consensus => Consensus.Get(System);
+
+    public KeeperThread Keeper => ((SeatSetup)Consensus.Setup).Keeper!;
 
     public string Id => Consensus.Settings.NodeId.Value;
 

@@ -41,7 +41,7 @@ public abstract class SeatSpec : TestBed
         var only = await StartAsync();
         Assert.Equal("first", await only.DecideAsync("second"));
         Assert.True(await only.TokenAsync() > token);
-        Assert.Equal(4, only.Consensus.Seat!.Read(holder => holder.View.Table.Seats.Length));
+        Assert.Equal(4, only.Keeper.Read(holder => holder.View.Table.Seats.Length));
     }
 
     [Fact]
@@ -65,9 +65,9 @@ public abstract class SeatSpec : TestBed
     {
         var replica = await StartAsync();
         await replica.TokenAsync();
-        var table = replica.Consensus.Seat!.Read(holder => holder.View.Table);
+        var table = replica.Keeper.Read(holder => holder.View.Table);
         var taken = table.With(table.Seats[0].TakenBy(process: 2, TimeSpan.FromHours(1), table.Next + 10));
-        var events = replica.Consensus.Seat.Plugins.OpenEvents("successor");
+        var events = replica.Keeper.Plugins.OpenEvents("successor");
         events.Write(SeatTable.Stream, (table.Next + 10, taken.ToRow()));
         events.Thread.Close();
         var journal = JournalExtension.Get(replica.System);
@@ -75,7 +75,7 @@ public abstract class SeatSpec : TestBed
         Assert.Throws<IOException>(() => journal.Journal.Write([new Persistence.Persistent(new StoredRow([1]), 1, "role")]));
 
         Assert.False(journal.Store.Hold.IsConfirmed);
-        Assert.Contains("was given up", (await journal.Store.Hold.Taken).Message, StringComparison.Ordinal);
+        Assert.Contains("was given up", (await journal.Store.Hold.Lost).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         var old = await StartAsync();
         var token = await old.TokenAsync();
         old.Consensus.View.IsStopping = true;
-        await UntilAsync(() => old.Consensus.Seat!.Read(holder => holder.View.Table.Seats[0].IsStopping));
+        await UntilAsync(() => old.Keeper.Read(holder => holder.View.Table.Seats[0].IsStopping));
 
         var next = await StartAsync();
 
@@ -120,7 +120,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         await using (var replica = await StartAsync($"{TrimsOften}, seats.delete-delay = 1h"))
         {
             // The log is trimmed behind a snapshot, so several of them imply a trim.
-            var tenth = (await replica.Consensus.Seat!.Taken).SnapshotNumber(10);
+            var tenth = (await replica.Keeper.Opened).SnapshotNumber(10);
             await UntilAsync(async () => await replica.TokenAsync() > 0
                 && Execute($"SELECT count(*) FROM snapshot WHERE sequence_number >= {tenth}") is > 0L);
         }
@@ -176,13 +176,13 @@ public sealed class SqliteSeatSpec : SeatSpec
             await learner.TokenAsync();
             await UntilAsync(() => Execute("SELECT count(*) FROM snapshot") is > 0L);
             ids.Add(learner.Id);
-            var seat = await learner.Consensus.Seat!.Taken;
+            var seat = await learner.Keeper.Opened;
             rows.Add(Execute($"SELECT count(*) FROM journal WHERE persistence_id LIKE '%#seat-1%' AND sequence_number <= {seat.RowBase} "
                 + "AND NOT deleted"));
             Assert.Equal(0L, Execute($"SELECT count(*) FROM snapshot WHERE sequence_number < {seat.SnapshotBase}"));
             await learner.DisposeAsync();
             await ConsensusMembers.Get(voter.System).ChangeAsync(MemberChange.Remove(ids[^1])).WaitAsync(Patience);
-            await UntilAsync(() => voter.Consensus.Seat!.Read(holder => holder.View.Table.Seats[1].IsRemoved));
+            await UntilAsync(() => voter.Keeper.Read(holder => holder.View.Table.Seats[1].IsRemoved));
         }
 
         Assert.Equal(["seat-1", "seat-1", "seat-1"], ids.Distinct().Select(id => NodeName.Of(new(id))));
@@ -267,7 +267,7 @@ public sealed class SqliteSeatSpec : SeatSpec
             table.Save("other", SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes), NoLogger.Instance);
 
             Assert.Equal(mebibytes, table.Load("other", NoLogger.Instance) is { IsWhole: true } loaded ? loaded.Index.Value : 0);
-            var seat = await replica.Consensus.Seat!.Taken;
+            var seat = await replica.Keeper.Opened;
             Assert.Equal(0L, Execute($"SELECT count(*) FROM snapshot WHERE sequence_number NOT BETWEEN {seat.SnapshotNumber(1)} "
                 + $"AND {seat.SnapshotNumber(100)} AND persistence_id LIKE '%/other%'"));
         }

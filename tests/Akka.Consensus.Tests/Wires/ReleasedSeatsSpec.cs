@@ -61,7 +61,7 @@ public sealed class ReleasedSeatsSpec : TestBed
     {
         Assert.InRange(await replica.TokenAsync(), LateToken + 1, long.MaxValue);
         Assert.Equal(("seat-0~9d0f98ef", Versions.Fifth), (replica.Id, replica.Consensus.Peers.Identity.Membership.Level));
-        Assert.Equal(3, replica.Consensus.Seat!.Read(holder => holder.View.Table.Seats.Length));
+        Assert.Equal(3, replica.Keeper.Read(holder => holder.View.Table.Seats.Length));
         Assert.Equal([("early", EarlyToken), ("late", LateToken)],
             (await replica.Locks.ListAsync()).Where(held => held.Name is "early" or "late").Select(held => (held.Name, held.Token.Value)));
         Assert.Equal("first", await ConsensusRegister.Get(replica.System).DecideAsync("decided", "second"));

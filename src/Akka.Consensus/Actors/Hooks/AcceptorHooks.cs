@@ -44,7 +44,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
 
     public override void Ticked(TimeSpan now)
     {
-        if (consensus.Settings.Name.Length == 0 && !_isRemoved)
+        if (!consensus.Setup.ManagesMembers && !_isRemoved)
             WatchAdmission(acceptor.VotingPermission, now);
     }
 
@@ -79,7 +79,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
     {
         var (before, after, self) = (consensus.Peers.Identity.Membership, acceptor.Membership, consensus.Settings.NodeId);
         consensus.Peers.Identity.Membership = after;
-        consensus.Seat?.WakeUp();
+        consensus.Setup.StatusChanged();
         if (after.Configuration != before.Configuration)
             log.Info("The voters of configuration {0} are {1}.", after.Configuration, string.Join(", ", after.Voters));
         var maps = consensus.Settings.FounderMaps;
@@ -87,7 +87,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
             log.Warning("One of the initial voters is being removed. {0}", maps.DescribeLoss(holders));
         WarnOfBootstrap(after);
         _isRemoved = acceptor.IsRemoved;
-        if (_isRemoved && consensus.Settings.Name.Length > 0)
+        if (_isRemoved && consensus.Setup.ManagesMembers)
             retire();
         else if (_isRemoved)
             log.Warning("{0} was removed from the group and can be stopped. Its id cannot be reused.", self);
@@ -95,18 +95,11 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
             log.Info("This node is a learner. It keeps a copy of the log, but does not vote.");
     }
 
-    /// <summary>With more nodes than voters, some of them can bootstrap a group while the members with the data are unreachable.</summary>
     private void WarnOfBootstrap(Membership membership)
     {
-        var settings = consensus.Settings;
-        var names = membership.Members.Select(m => NodeName.Of(m.Id)).Distinct().ToList();
-        var allowed = names.FindAll(name => settings.BootstrapNodes.IsEmpty || settings.BootstrapNodes.Contains(name));
-        if (_hasWarnedOfBootstrap || settings.Join || settings.Seats is not null
-            || !allowed.Contains(settings.Name) || allowed.Count <= settings.Voters)
+        if (_hasWarnedOfBootstrap || consensus.Setup.FindRisk(membership) is not { } risk)
             return;
         _hasWarnedOfBootstrap = true;
-        log.Warning("{0} nodes may bootstrap a group of {1} voters. If {1} of them start with empty data directories while the others are "
-            + "unreachable, they create a second group. Set akka.consensus.bootstrap-nodes (--bootstrap-nodes) to {2}.", allowed.Count,
-            settings.Voters, string.Join(",", allowed.Select(name => new NodeId(name)).Order(NodeName.Order).Take(settings.Voters)));
+        log.Warning("{0}", risk);
     }
 }

@@ -34,8 +34,7 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
             case Downed downed:
                 role.Downed(now, downed.Node);
                 return true;
-            case HandOverLeadership when consensus.Seat is not null && _proposer.Membership.Voters.Length == 1:
-                // The other replicas may be stopping too, and need a leader to release their leases.
+            case HandOverLeadership when consensus.Setup.KeepsLeadership(_proposer.Membership):
                 _isShuttingDown = true;
                 sender.Tell(LeadershipHandedOver.Instance);
                 return true;
@@ -82,8 +81,8 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
             role.BeginStop(now);
         consensus.View.StopAdvice = role.StopAdvice;
         now = role.Clock.Read(now);
-        if (role.Roster.IsStandingBy && consensus is { Peers.StandByFor: null, Seat: null })
-            Journal.StandByMark.Write(consensus.Settings.DataDirectory);
+        if (role.Roster.IsStandingBy && consensus.Peers.StandByFor is null)
+            consensus.Setup.MarkStandBy();
         consensus.Peers.StandByFor = role.Roster.IsStandingBy ? role.Roster.Contacts(now) : null;
         router.ForgetSilentClients();
         WatchQuorum(now);
@@ -128,12 +127,9 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
             };
         consensus.View.LacksQuorum = view.Leader is null && view.Reachable < view.Majority;
         _otherGroups.Observe(now, hasQuorum: !consensus.View.LacksQuorum);
-
-        // When all replicas with seats stop, the last voter may exit before this node does.
-        var expectsLoss = consensus.Settings.Limits.HasSeats && consensus.View.IsStopping;
         if (_isShuttingDown)
             quorum.WatchShutdown(now, view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
-        else if (!expectsLoss)
+        else if (!consensus.Setup.ExpectsQuorumLoss(consensus.View))
             quorum.Watch(now, view);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Event;
@@ -52,7 +53,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
 
     private TimeSpan Timeout => settings.Limits.ElectionTimeout;
 
-    private bool HasSeats => settings.Limits.HasSeats;
+    private Remedies Remedies => settings.Setup.Remedies;
 
     private TimeSpan StartTime => 20 * Timeout;
 
@@ -64,11 +65,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
         if (_remembered.IsDue(now, reason == Bootstrap.RemembersGroup, LongWait))
             log.Warning("This node has waited {0:0} s for its group. {1}", LongWait.TotalSeconds, reason);
         if (_notAdded.IsDue(now, Bootstrap.IsForExistingGroup(reason) || _notAdded.IsReported, LongWait))
-        {
-            log.Warning("This node has waited {0:0} s to be added to the group. {1}", LongWait.TotalSeconds, HasSeats
-                ? "Check that the replicas can reach each other and the database."
-                : "If a majority of the voters is permanently lost, see `akka-consensus recover --help`.");
-        }
+            log.Warning("This node has waited {0:0} s to be added to the group. {1}", LongWait.TotalSeconds, Remedies.NotAdded);
     }
 
     /// <summary>Call this with each tick, until the node shuts down.</summary>
@@ -81,10 +78,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
         WatchVoters(now, view, patience);
         WatchQuorum(now, view, patience);
         WatchChange(now, view);
-
-        // With seats, the voters follow the number of replicas.
-        if (settings.Name.Length > 0 && !HasSeats)
-            WatchCount(now, view);
+        WatchCount(now, view);
     }
 
     /// <summary>Call this with each tick of a shutdown. Voters that shut down at the same time learn of each other only then.</summary>
@@ -103,19 +97,12 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
         WatchSilence(now, view);
         staying += view.Unreachable.Except(view.Stopped).Count(id => !_voters[id].Silence.IsReported);
         var isNeeded = view.Voters.Contains(settings.NodeId) && view.Reachable >= view.Majority && staying < view.Majority;
-
-        // With seats, the last voter of a scale-down has the others as its learners.
-        var isLast = view.Voters.Length == 1 && (HasSeats || !view.HasLearners);
-        if (!isNeeded || isLast)
+        if (!isNeeded || settings.Setup.IsLastToStop(view))
             return;
         _isStopJudged = true;
-        var step = settings.Name.Length > 0 ? "lower akka.consensus.voters (--voters)" : "run `akka-consensus members remove`";
         _ = ReportLossAsync(view, isError: false,
             $"The group loses its quorum when this node stops: {staying} of {view.Voters.Length} voters will remain, and {view.Majority} "
-            + "are needed. All locks will be lost unless enough voters return within session-ttl.",
-            HasSeats
-                ? $"The voters could not shrink in time, so the next start needs at least {view.Majority} replicas."
-                : $"To scale down, first {step} while all nodes are running.");
+            + "are needed. All locks will be lost unless enough voters return within session-ttl.", Remedies.StopLosesQuorum(view));
     }
 
     /// <summary>The rolling restart that removes this library must lose the quorum.</summary>
@@ -182,9 +169,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
             _ = ReportLossAsync(view, isError: true,
                 $"{(_hasHadQuorum ? "The quorum is lost" : "There is no quorum")}: this node reaches {view.Reachable} of "
                 + $"{view.Voters.Length} voters, and needs {view.Majority}. It cannot grant locks or renew sessions.",
-                HasSeats
-                    ? $"Run at least {view.Majority} replicas, and check the network and the database."
-                    : $"Start {string.Join(", ", view.Unreachable)}, or check the network.");
+                Remedies.NoQuorum(view));
         }
 
         var electionTime = _lastQuorumAt is null ? StartTime : 5 * Timeout;
@@ -194,7 +179,8 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
 
     private void WatchChange(TimeSpan now, QuorumView view)
     {
-        var isAutomatic = settings.Name.Length > 0 && settings.Limits is not { SwapsUnresponsiveVoters: false, AutoReplaceAfter: null };
+        var isAutomatic = settings.Setup.ManagesMembers
+            && settings.Limits is not { SwapsUnresponsiveVoters: false, AutoReplaceAfter: null };
         var isPending = isAutomatic && view is { HasLearners: true, Leader: not null, Unreachable.IsEmpty: false };
         if (_replacement.IsDue(now, isPending, 2 * Timeout))
         {
@@ -202,24 +188,13 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
                 + "that learner and newly started ones are not ready.", view.Unreachable[0]);
         }
 
-        if (!_change.IsDue(now, !view.Former.IsEmpty, 10 * Timeout))
-            return;
-        if (HasSeats)
-        {
-            log.Warning("The change of voters is not complete. It needs a majority of the former voters {0}, and the new ones must catch "
-                + "up. Until then, new replicas may not be ready. Check the network and the database.", string.Join(", ", view.Former));
-        }
-        else
-        {
-            log.Warning("The change of voters is not complete. It needs a majority of the former voters {0}, so start those that are down. "
-                + "Until then, the members cannot change, and new voters may not be ready. If that majority is permanently lost, see "
-                + "`akka-consensus recover --help`.", string.Join(", ", view.Former));
-        }
+        if (_change.IsDue(now, !view.Former.IsEmpty, 10 * Timeout))
+            log.Warning("The change of voters is not complete. {0}", Remedies.IncompleteChange(string.Join(", ", view.Former)));
     }
 
     private void WatchCount(TimeSpan now, QuorumView view)
     {
-        var (wanted, present) = (Math.Clamp(view.Voters.Length, settings.Voters, settings.MaxVoters), view.Voters.Length);
+        var (wanted, present) = (settings.Setup.WantedVoters(view.Voters.Length), view.Voters.Length);
         if (_otherCountWithoutQuorum.IsDue(now, wanted != present && _noMajority.IsReported, TimeSpan.Zero))
         {
             log.Warning("akka.consensus.voters is {0}, but the group has {1} voters, and cannot change them without a quorum. Start {2} "

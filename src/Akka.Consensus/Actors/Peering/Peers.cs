@@ -35,8 +35,7 @@ internal sealed class Peers
         var gates = new Gates(system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero),
             system.ConsensusLog("peers"), 10 * settings.Limits.ElectionTimeout, () => Discovery.IsSeeking)
         {
-            Contacts = settings.Seats is null ? null
-                : new Contacts(() => Members.Concat(Discovery.Seeds).Append(system.Provider.DefaultAddress)),
+            Contacts = settings.Setup.NewContacts(() => Members.Concat(Discovery.Seeds).Append(system.Provider.DefaultAddress)),
         };
         Routes = new Routes(system, settings.Group, gates);
         Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);

@@ -71,14 +71,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         // With a lineage of its own, no node or client of any version takes a drill for the successor of its group.
         var old = isDrill ? backup.Membership with { Lineage = next.Group | 1 } : backup.Membership;
         var log = next.Restore(_settings.NodeId, Random.Shared.NextInt64(), backup.Snapshot, old);
-
-        // A seat's folder may be read-only, and the next holder does not have it.
-        if (_settings.Seats is null)
-        {
-            RestoredMark.Write(_settings.DataDirectory, next.Group);
-            DrillMark.Set(_settings.DataDirectory, isDrill);
-        }
-
+        _settings.Setup.MarkRestored(next.Group, isDrill);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 
@@ -90,8 +83,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         var log = next.Recover(survivor.Acceptor, survivor.Snapshot) ?? throw new OperationRefusedException(
             $"The snapshot of {_settings.NodeId} is missing or damaged. Recover from another surviving node, or restore a backup.");
         await AppendAsync(Role.RegisterAcceptor, next.CarryOverRegisters(survivor.Decided)).ConfigureAwait(false);
-        RestoredMark.Write(_settings.DataDirectory, next.Group);
-        DrillMark.Set(_settings.DataDirectory, isDrill: false);
+        _settings.Setup.MarkRestored(next.Group, isDrill: false);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 
@@ -107,7 +99,7 @@ internal sealed class OfflineNode : IAsyncDisposable
 
     private Task UseAsync(Role role, Action<IEvent> read, IEnumerable<IEvent> appended)
     {
-        JournalExtension.Get(_system); // here, a failure to open it reaches the caller
+        _settings.Setup.OpenJournal(_system); // here, a failure to open it reaches the caller
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _system.ActorOf(Props.Create(() => new OfflineJournal(_settings.Group, role, read, appended, done)).WithDeploy(Deploy.Local));
         return done.Task;

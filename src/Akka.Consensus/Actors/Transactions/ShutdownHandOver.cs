@@ -25,26 +25,20 @@ internal static class ShutdownHandOver
         Add(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-hand-over", () => HandOverAsync(consensus, guardian));
 
         // If all replicas stop together, a session that stayed open would delay their next start until it has expired.
-        if (consensus.Seat is not null)
+        Add(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-stop-last", async () =>
         {
-            Add(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-stop-last", async () =>
-            {
-                var end = Clock.Now + shutdown.Timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown) * 0.9;
-                while (Clock.Now < end && consensus.Seat.Read(holder => holder.MustStopLast))
-                    await Task.Delay(PollInterval).ConfigureAwait(false);
-            });
-        }
+            var end = Clock.Now + shutdown.Timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown) * 0.9;
+            while (Clock.Now < end && consensus.Setup.MustStopLast)
+                await Task.Delay(PollInterval).ConfigureAwait(false);
+        });
 
         // The entities have moved by now. The acceptor's transactions are handed over when the group replaces this voter.
         Add(CoordinatedShutdown.PhaseClusterLeave, "consensus-hand-over-transactions", async () =>
         {
             var end = Clock.Now + shutdown.Timeout(CoordinatedShutdown.PhaseClusterLeave) * 0.7;
             var isHandedOver = await RunAsync(Core.Role.Coordinator).ConfigureAwait(false);
-
-            // A seat's journal is deleted after the group has removed its node, unless a transaction may still need it.
-            if (isHandedOver && consensus.Seat is { } seat && !consensus.Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId)
-                && await RunAsync(Core.Role.CommitAcceptor).ConfigureAwait(false))
-                seat.Farewell = seat.Farewell with { IsHandedOver = true };
+            if (isHandedOver && !consensus.Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId))
+                await consensus.Setup.LeaveAsync(() => RunAsync(Core.Role.CommitAcceptor)).ConfigureAwait(false);
 
             Task<bool> RunAsync(Core.Role role) =>
                 new TransactionHandOver(role).RunAsync(guardian, () => Clock.Now < end && !consensus.Failed.IsCompleted);
@@ -63,16 +57,14 @@ internal static class ShutdownHandOver
     public static async Task HandOverVoteAsync(Consensus consensus, TimeSpan limit, CancellationToken cancellation)
     {
         consensus.View.IsStopping = true;
-        consensus.Seat?.WakeUp();
+        consensus.Setup.StatusChanged();
         var longest = new VoterTimes(consensus.Settings.Limits.ElectionTimeout).LongestHandOver;
         for (var end = Clock.Now + (limit < longest ? limit : longest); Clock.Now < end && MustWait(consensus);)
             await Task.Delay(PollInterval, cancellation).ConfigureAwait(false);
     }
 
-    // The table of seats shows a process seconds before its node can greet the leader.
-    private static bool MustWait(Consensus consensus) => consensus is { Settings.Name.Length: > 0, Failed.IsCompleted: false }
-        && (consensus.View.StopAdvice == Advice.Wait
-            || consensus.Seat?.Read(holder => holder.ExpectsLearner || holder.MustStopLast) == true);
+    private static bool MustWait(Consensus consensus) => consensus is { Setup.ManagesMembers: true, Failed.IsCompleted: false }
+        && (consensus.View.StopAdvice == Advice.Wait || consensus.Setup.ExpectsLearner || consensus.Setup.MustStopLast);
 
     private static async Task HandOverAsync(Consensus consensus, IActorRef guardian)
     {

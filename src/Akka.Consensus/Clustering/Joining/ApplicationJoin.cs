@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Names;
 
@@ -44,9 +45,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
             return null;
         if (UsesClusterBootstrap(config))
             return "Cluster Bootstrap";
-        var usesLog = !HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty
-            || config.GetString("akka.consensus.environment", "") != "" || config.GetBoolean("akka.consensus.in-database");
-        if (usesLog)
+        if (NodeSetup.Of(config).PeerSource is not null || config.GetString("akka.consensus.environment", "") != "")
             return null;
         return config.GetBoolean("akka.consensus.development")
             ? "WithConsensusForDevelopment"
@@ -110,8 +109,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
         }
         else
         {
-            log.Info("This node joins or forms the Akka cluster through {0} and the log.",
-                settings.Seats is null ? "akka.consensus.peers" : "the database");
+            log.Info("This node joins or forms the Akka cluster through {0} and the log.", settings.Setup.PeerSource);
             await new ClusterFormation(system, line => log.Info("{0}", line)).RunAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
@@ -166,7 +164,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     {
         var settings = consensus.Settings;
         var votes = consensus.Peers.Identity.Membership.IsVoter(settings.NodeId);
-        if (hasLog && (votes || !settings.PeerNames.IsEmpty || settings.Environment.Length > 0 || settings.Seats is not null))
+        if (hasLog && (votes || settings.Setup.PeerSource is not null || settings.Environment.Length > 0))
             return LongSearch;
         return consensus.IsVoter || !settings.PeerNames.IsEmpty ? ShortSearch : TimeSpan.Zero;
     }

@@ -56,7 +56,7 @@ internal static class Migration
     {
         var (settings, peers) = (consensus.Settings, consensus.Peers);
         var others = peers.Members.Except(peers.MembersWithoutNode).Count(member => member != cluster.SelfAddress);
-        return settings.Name.Length > 0
+        return settings.Setup.ManagesMembers
             ? KnowsNoGroup(consensus) && 2 * others <= settings.Voters && others + 1 < settings.Voters
             : others == 0 && !(consensus.IsVoter && peers.Voters.Length == 1);
     }

@@ -29,7 +29,7 @@ internal sealed class PluginRows(PluginEvents events, StatementRunner runner, Da
     {
         var outcome = new Outcome();
         runner.Run(journal.Write([.. batches.Select(b => b with { Stream = Prefix + b.Stream, First = Base + b.First })], outcome),
-            pausing: () => (Retrying ?? throw new IOException(journal.Obstacle))(Problem!));
+            pause => AwaitRetry((Pause)pause));
         if (outcome.HasFailed)
             throw new IOException(outcome.Failure);
     }
@@ -51,4 +51,11 @@ internal sealed class PluginRows(PluginEvents events, StatementRunner runner, Da
 
     /// <inheritdoc cref="IJournalTable.Delete"/>
     public void Delete(string persistenceId, long upTo) => events.Delete(Prefix + persistenceId, Base + upTo);
+
+    private void AwaitRetry(Pause pause)
+    {
+        (Retrying ?? throw new IOException(journal.Obstacle))(Problem!);
+        if (!events.Thread.TrySleep(pause.Length))
+            throw new IOException("The journal is closed.");
+    }
 }

@@ -37,7 +37,11 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         _latest = new PluginSnapshots(
             new PluginThread(ISnapshotTable.ThreadName, system, plugins.SnapshotStoreFor(own.SnapshotsId)), prefix);
         var (format, check) = (new PluginFormat(), new RowCheck());
-        var runner = new StatementRunner(events, _latest, format) { Changed = StopIfRowsAreLost };
+        var runner = new StatementRunner(events, _latest, format)
+        {
+            Changed = StopIfRowsAreLost,
+            Interceptor = system.Settings.Setup.Get<StatementInterceptor>().Value,
+        };
         _owner = new PluginOwner(events, format, directory.Path);
         _rows = new PluginRows(events, runner, new DatabaseJournal(check, holder: null), check);
         _journal = new PluginJournalTable(_rows, format);

@@ -1,3 +1,4 @@
+using Akka.Actor.Setup;
 using Akka.Consensus.Core.Seats;
 
 namespace Akka.Consensus.Journal.Plugin;
@@ -14,44 +15,45 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
     /// <summary>Called under the gate whenever the core may have changed.</summary>
     public Action Changed { get; init; } = () => { };
 
+    /// <summary>Null except in specs.</summary>
+    public StatementInterceptor? Interceptor { get; init; }
+
     /// <param name="procedure">The procedure.</param>
-    /// <param name="pausing">Called before a failed write is repeated.</param>
-    /// <exception cref="IOException">The plugin's thread was closed during a pause.</exception>
-    public void Run(IEnumerable<Statement> procedure, Action? pausing = null)
+    /// <param name="executeLocal">Executes its statements that are not for the database, if it has any.</param>
+    public void Run(IEnumerable<Statement> procedure, Action<LocalStatement>? executeLocal = null)
     {
-        using var steps = procedure.GetEnumerator();
-        while (Resume(steps))
+        using var run = new ProcedureRun(procedure);
+        while (Resume(run) is { } statement)
         {
-            var statement = steps.Current;
-            if (statement is Pause pause)
-            {
-                pausing?.Invoke();
-                if (!events.Thread.TrySleep(pause.Length))
-                    throw new IOException("The journal is closed.");
-                continue;
-            }
-
-            statement.SentAt = JournalHold.Now;
-            try
-            {
-                Execute(statement);
-            }
-            catch (Exception failure) when (failure is IOException or TimeoutException)
-            {
-                statement.Failure = failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ') + ".";
-            }
-
-            statement.AnsweredAt = JournalHold.Now;
+            if (statement is LocalStatement local)
+                executeLocal!(local);
+            else
+                Send(statement);
         }
     }
 
-    private bool Resume(IEnumerator<Statement> steps)
+    private Statement? Resume(ProcedureRun run)
     {
         lock (Gate)
         {
-            var hasNext = steps.MoveNext();
+            var next = run.Resume(JournalHold.Now);
             Changed();
-            return hasNext;
+            return next;
+        }
+    }
+
+    private void Send(Statement statement)
+    {
+        try
+        {
+            if (Interceptor is null)
+                Execute(statement);
+            else
+                Interceptor.Intercept(statement, Execute);
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            statement.Failure = failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ') + ".";
         }
     }
 
@@ -80,4 +82,11 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
                 break;
         }
     }
+}
+
+/// <summary>Stands between a node and its database, so that a spec can delay or fail a statement, or lose its answer.</summary>
+/// <param name="intercept">Gets a statement, and the action that executes it. It reports a failure as an <see cref="IOException"/>.</param>
+internal sealed class StatementInterceptor(Action<Statement, Action<Statement>> intercept) : Setup
+{
+    public void Intercept(Statement statement, Action<Statement> execute) => intercept(statement, execute);
 }

@@ -92,7 +92,7 @@ internal sealed class PostgresHold : IDisposable
     {
         _timer.Dispose();
         _watching.Wait();
-        if (_isOurs && !State.Taken.IsCompleted)
+        if (_isOurs && !State.Lost.IsCompleted)
             Try(() => PostgresSchema.Release(Connection, _self, Patience));
 
         // After Dispose the session ends only when the server notices.
@@ -125,7 +125,7 @@ internal sealed class PostgresHold : IDisposable
 
     private async Task WatchAsync()
     {
-        while (!State.Taken.IsCompleted && await _timer.WaitForNextTickAsync().ConfigureAwait(false))
+        while (!State.Lost.IsCompleted && await _timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
             // If the server is unreachable from here, another process may still reach it. So the confirmation expires, and the next turn
             // tries again.

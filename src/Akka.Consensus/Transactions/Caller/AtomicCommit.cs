@@ -63,12 +63,8 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         if (!id.IsSound)
             throw new ArgumentException($"A transaction id must have 1 to {TransactionId.MaxLength} characters of valid UTF-16.",
                 nameof(options));
-        if (options.Protocol == CommitProtocol.TwoPhase && _consensus.Settings.Seats is not null)
-        {
-            ParticipantProblems.Of(_system).Report("With seats, two-phase commit can block an entity after a crash, until another process "
-                + "takes the coordinator's seat. Use CommitProtocol.PaxosCommit, which is the default.", degrades: false);
-        }
-
+        if (_consensus.Setup.FindRisk(options.Protocol) is { } risk)
+            ParticipantProblems.Of(_system).Report(risk, degrades: false);
         return new AtomicTransaction(_system, this, id, options);
     }
 

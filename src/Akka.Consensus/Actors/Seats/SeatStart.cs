@@ -1,13 +1,11 @@
 using Akka.Actor.Setup;
 using Akka.Configuration;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
-using Akka.Consensus.Journal.Seats;
 
-namespace Akka.Consensus;
+namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>Chooses this process's seat before its ActorSystem exists, because the node's id is one of its cluster roles.</summary>
 internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
@@ -19,17 +17,17 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
     private TimeSpan _reportAt = Clock.Now + ReportInterval;
 
     // A database may start together with its application. After that, the supervisor's restart makes the fault more visible.
-    private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.TakeoverWait.TotalSeconds));
+    private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.Seats.Times.TakeoverWait.TotalSeconds));
 
     /// <summary>Blocks until the id is known, usually for a second or two.</summary>
+    /// <param name="settings">The settings, without a name or an id.</param>
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
     /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
     /// <returns>The node's name, id and data directory.</returns>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
     /// <exception cref="JournalException">The database cannot be reached, or could lose a vote.</exception>
-    public static Config Choose(Config config, ActorSystemSetup setup)
+    public static Config Choose(ConsensusSettings settings, Config config, ActorSystemSetup setup)
     {
-        var settings = ConsensusSettings.Create(config);
         if (ChosenSeat.IsOffered(settings.NodeId))
             return Config.Empty;
         if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
@@ -62,13 +60,13 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
             }
 
             Role[] holders = [Role.Coordinator, Role.CommitAcceptor];
-            var times = settings.Seats! with
+            var times = settings.Seats.Times with
             {
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
             keeper = new KeeperThread(plugins, times, settings.DataDirectory, settings.Group);
-            while (Task.WaitAny([keeper.Chosen, keeper.Hold.Taken], RetryInterval) is not 0 and var ended)
-                Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Taken.Result);
+            while (Task.WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
+                Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result);
             return keeper;
         }
         catch
@@ -85,7 +83,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
         try
         {
             plugins.Prepare();
-            if (settings.RestoreFrom.Length == 0)
+            if (settings.Seats.RestoreFrom.Length == 0)
                 RefuseSecondGroup();
             return null;
         }

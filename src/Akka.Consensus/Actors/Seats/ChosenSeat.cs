@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using Akka.Consensus.Core;
 
-namespace Akka.Consensus.Journal.Seats;
+namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>
 /// A seat between its choice and the start of its ActorSystem, whose configuration can carry only the id. If the process ends in that
@@ -27,17 +27,17 @@ internal sealed class ChosenSeat
 
     public static bool IsOffered(NodeId id) => Unclaimed.ContainsKey(id);
 
+    public static ConsensusConfigurationException NotChosen() => new("akka.consensus.in-database is on, so the node's id comes from the "
+        + "database. Create each ActorSystem with a new result of Consensus.Identify(config), or call WithConsensus after that setting "
+        + "is added.");
+
     /// <summary>From now on, the caller releases the seat.</summary>
     /// <exception cref="ConsensusConfigurationException">This process has not chosen a seat with that id.</exception>
     /// <exception cref="OperationCanceledException">The process is ending.</exception>
     public static KeeperThread Claim(NodeId id)
     {
         if (!Unclaimed.TryRemove(id, out var chosen))
-        {
-            throw new ConsensusConfigurationException("akka.consensus.in-database is on, so the node's id comes from the database. Create "
-                + "each ActorSystem with a new result of Consensus.Identify(config), or call WithConsensus after that setting is added.");
-        }
-
+            throw NotChosen();
         Array.ForEach(chosen._signals, signal => signal.Dispose());
         AppDomain.CurrentDomain.ProcessExit -= chosen.OnExit;
         AppDomain.CurrentDomain.UnhandledException -= chosen.OnExit;

@@ -3,7 +3,7 @@ using System.Text;
 using Akka.Consensus.Files;
 using Microsoft.Win32.SafeHandles;
 
-namespace Akka.Consensus.Journal.Seats;
+namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>
 /// The files that prove that a seat's holder has exited. Each process locks one, and writes the file's identity into it. Whoever can lock

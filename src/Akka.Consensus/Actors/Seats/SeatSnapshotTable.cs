@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Event;
 
-namespace Akka.Consensus.Journal.Seats;
+namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>A seat's snapshots. Their numbers follow the order of the holders, whatever their clocks say (rule 5).</summary>
 internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, StatementRunner runner, ExtendedActorSystem system)

@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Event;
 
-namespace Akka.Consensus.Journal.Seats;
+namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>
 /// A seat's own instances of the application's plugins. They have a small ActorSystem, because the seat is chosen before the application's
@@ -55,6 +56,8 @@ internal sealed class SeatPlugins : IDisposable
 
     /// <inheritdoc cref="PluginDatabase.FindRisk"/>
     public string? Risk { get; private set; }
+
+    public StatementInterceptor? Interceptor => _setup.Get<StatementInterceptor>().Value;
 
     private Persistence.PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
 

@@ -1,28 +1,29 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Seats;
 
-namespace Akka.Consensus.Actors.Restoring;
+namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>What happens between the take of a seat and the start of its roles.</summary>
 internal static class SeatOpening
 {
     /// <param name="system">The node's ActorSystem.</param>
-    /// <param name="settings">Its settings.</param>
+    /// <param name="consensus">The node.</param>
     /// <param name="store">Its seat.</param>
     /// <param name="roles">The persistence ids of its roles.</param>
     /// <exception cref="JournalException">The backup cannot be used.</exception>
-    public static async Task RunAsync(ActorSystem system, ConsensusSettings settings, SeatStore store, IReadOnlyList<string> roles)
+    public static async Task RunAsync(ExtendedActorSystem system, Consensus consensus, SeatStore store, IReadOnlyList<string> roles)
     {
-        var (keeper, log) = (store.Keeper, system.ConsensusLog("seat"));
-        var seat = await keeper.Taken.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var (settings, keeper, log) = (consensus.Settings, store.Keeper, system.ConsensusLog("seat"));
+        var seat = await keeper.Opened.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         log.Info("This process holds the seat {0}, as the node {1}.", seat.Name, seat.Id);
+        _ = Task.Run(new LoneOutageCheck(system, consensus, keeper).RunAsync);
         CreateFolder(settings.DataDirectory);
         if (keeper.Plugins.Risk is { } risk)
             log.Warning("{0}", risk);
         if (seat.Generation > 0 && seat.CreatedIn == seat.TakenIn)
             store.DeleteFormer(roles, log);
-        if (settings.RestoreFrom.Length == 0)
+        if (settings.Seats.RestoreFrom.Length == 0)
             return;
         if (keeper.Read(holder => holder.IsFounder))
             await RestoreAsync(system, settings).ConfigureAwait(false);
@@ -47,14 +48,14 @@ internal static class SeatOpening
     {
         try
         {
-            var node = new OfflineNode(system, settings);
+            var (node, file) = (new OfflineNode(system, settings), settings.Seats.RestoreFrom);
 
             // An earlier holder of the seat may have completed the restore.
             if ((await node.ReadAsync().ConfigureAwait(false)).Acceptor.VotingPermission.Genesis is not null)
                 return;
-            var backup = BackupFile.Read(settings.RestoreFrom);
+            var backup = BackupFile.Read(file);
             await node.RestoreAsync(backup, Math.Min(backup.Membership.Epoch + 1, Core.Members.BeginEpoch.Max)).ConfigureAwait(false);
-            system.ConsensusLog().Info("The group was restored from {0}. Remove akka.consensus.seats.restore-from.", settings.RestoreFrom);
+            system.ConsensusLog().Info("The group was restored from {0}. Remove akka.consensus.seats.restore-from.", file);
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
         {

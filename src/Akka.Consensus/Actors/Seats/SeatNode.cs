@@ -2,14 +2,15 @@ using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Journal.Seats;
+using Akka.Consensus.Journal;
 using Akka.Event;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Actors;
+namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>Connects a node to its seat: reports its state, takes its peers from the table, and logs what it waits for.</summary>
-internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper) : ISeatNode
+/// <remarks>Only the <see cref="KeeperThread"/> calls it.</remarks>
+internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper)
 {
     private static readonly TimeSpan FailurePatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
@@ -36,7 +37,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))
         {
             // A silent database is noticed late, so the time that remains may be much less than takeover-wait.
-            var remaining = keeper.Read(holder => holder.HeldUntil).TotalSeconds - Journal.JournalHold.Now.TotalSeconds;
+            var remaining = keeper.Read(holder => holder.HeldUntil).TotalSeconds - JournalHold.Now.TotalSeconds;
             _log.Warning("The database cannot be used, so no lock is granted. Held locks last for up to {0:0} s. {1}",
                 Math.Max(0, remaining), failure);
         }
@@ -65,9 +66,9 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
     /// <summary>Two applications would share their voters, but could never form one Akka cluster. The later one stops.</summary>
     private void YieldTo(Seat other, string name)
     {
-        if (keeper.Taken.IsCompleted && keeper.Taken.Result.TakenIn < other.TakenIn)
+        if (keeper.Opened.IsCompleted && keeper.Opened.Result.TakenIn < other.TakenIn)
             return;
-        keeper.Hold.Lose(new Journal.JournalException($"The ActorSystem '{Security.Printable.Text(name)}' uses the group "
+        keeper.Lose(new JournalException($"The ActorSystem '{Security.Printable.Text(name)}' uses the group "
             + $"'{consensus.Settings.Group}' in this database. Give each application its own akka.consensus.group. To rename an "
             + "ActorSystem, stop all its replicas first."));
     }

@@ -1,27 +1,25 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
 
-namespace Akka.Consensus.Journal.Seats;
+namespace Akka.Consensus.Actors.Seats;
 
-/// <summary>The shell of a <see cref="SeatHolder"/>: a thread that runs its steps until the seat is released. Thread-safe.</summary>
+/// <summary>The shell of a <see cref="SeatKeeper"/>: a thread that runs it until the seat is released. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its thread ends with Release. The semaphore has no handle.")]
 internal sealed class KeeperThread
 {
-    // A process that is killed after its grace period releases nothing, so it does not try for long.
-    private static readonly TimeSpan ReleaseTime = TimeSpan.FromSeconds(5);
-
     private readonly Lock _gate = new();
     private readonly SeatHolder _holder;
+    private readonly SeatKeeper _keeper;
     private readonly ProcessFiles _files;
     private readonly PluginEvents _events;
-    private readonly StatementRunner _runner;
     private readonly TaskCompletionSource<Seat> _chosen = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource<Seat> _taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Seat> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _wakeUp = new(0);
-    private volatile ISeatNode? _node;
+    private volatile SeatNode? _node;
     private volatile bool _isReleasing;
 
     /// <summary>Begins to choose a seat.</summary>
@@ -33,9 +31,8 @@ internal sealed class KeeperThread
     {
         var process = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;
         (Plugins, _holder, _files) = (plugins, SeatHolder.Create(process, settings), new ProcessFiles(dataDirectory, group, process));
-        Journal = new DatabaseJournal(_holder.Rows, _holder);
+        (_keeper, Journal) = (new SeatKeeper(_holder), new DatabaseJournal(_holder.Rows, _holder));
         (_events, Snapshots) = (plugins.OpenEvents("akka.consensus.seat"), plugins.OpenSnapshots());
-        _runner = RunnerFor(_events);
         _events.Thread.Post(Run);
     }
 
@@ -58,7 +55,7 @@ internal sealed class KeeperThread
     public Task<Seat> Chosen => _chosen.Task;
 
     /// <summary>Completes when the journal may be read.</summary>
-    public Task<Seat> Taken => _taken.Task;
+    public Task<Seat> Opened => _opened.Task;
 
     /// <summary>Why this process or its group cannot go on; null if they can.</summary>
     public string? Problem => Read(holder => holder.Failure is { } failure
@@ -66,7 +63,7 @@ internal sealed class KeeperThread
         : holder.DescribeWait());
 
     /// <summary>What to record with the release.</summary>
-    public Farewell Farewell { get => Read(_ => field); set => Read(_ => field = value); }
+    public Farewell Farewell { get => Read(_ => _keeper.Farewell); set => Read(_ => _keeper.Farewell = value); }
 
     public T Read<T>(Func<SeatHolder, T> read)
     {
@@ -75,46 +72,49 @@ internal sealed class KeeperThread
     }
 
     public StatementRunner RunnerFor(PluginEvents events) =>
-        new(events, Snapshots, new PluginFormat { IsPlain = true }) { Gate = _gate, Changed = Publish };
+        new(events, Snapshots, new PluginFormat { IsPlain = true }) { Gate = _gate, Changed = Publish, Interceptor = Plugins.Interceptor };
 
     /// <summary>Connects the node that runs on the seat.</summary>
-    public void Attach(ISeatNode node)
+    public void Attach(SeatNode node)
     {
         _node = node;
         WakeUp();
     }
 
-    /// <summary>The node's status has changed in a way that other processes should learn at once.</summary>
+    /// <summary>The node's status has changed in a way that other processes should learn immediately.</summary>
     public void WakeUp() => _wakeUp.Release();
+
+    /// <summary>Ends the hold for a reason that the core does not know. The node then stops.</summary>
+    public void Lose(JournalException reason)
+    {
+        Hold.Lose(reason);
+        lock (_gate)
+            _keeper.Stop();
+    }
 
     /// <summary>Ends the hold, and waits a few seconds for the release. Call it when the journal's threads have ended (rule 6).</summary>
     public void Release()
     {
         _isReleasing = true;
+        lock (_gate)
+            _keeper.Stop();
         WakeUp();
-        var isReleased = _released.Task.Wait(ReleaseTime) && _released.Task.Result;
-        if (!isReleased && Taken.IsCompleted && !Hold.Taken.IsCompleted)
+        var isReleased = _released.Task.Wait(SeatKeeper.ReleaseTime) && _released.Task.Result;
+        var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted;
+        if (stillHasSeat && !isReleased)
         {
-            Plugins.Warn($"The database did not confirm the release of the seat {Taken.Result.Name}. The next process may have to wait "
-                + $"{Taken.Result.Wait.TotalSeconds:0} s for that seat.");
+            Plugins.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to wait "
+                + $"{Opened.Result.Wait.TotalSeconds:0} s for that seat.");
         }
     }
 
     private void Run()
     {
-        try
-        {
-            while (!_isReleasing && !Hold.Taken.IsCompleted)
-                Step();
-        }
-        catch (Exception failure)
-        {
-            Hold.Lose(new JournalException($"The seat cannot be kept: {failure.Message}", failure));
-        }
-
+        TryRun(_keeper.Keep());
         while (!_isReleasing)
             _wakeUp.Wait();
-        var isReleased = TryRelease();
+        var outcome = new Outcome();
+        var isReleased = TryRun(_keeper.Release(outcome)) && !outcome.HasFailed;
         if (isReleased)
             _files.Delete();
         _files.Dispose();
@@ -127,35 +127,35 @@ internal sealed class KeeperThread
         });
     }
 
-    private void Step()
+    private bool TryRun(IEnumerable<Statement> procedure)
     {
-        var (phase, table) = Read(holder => (holder.Phase, holder.View.Table));
-        var status = _node?.Status ?? NodeStatus.Starting;
-        var exited = phase == SeatPhase.Held ? null : _files.FindExited(table.Seats.SelectMany(s => (long[])[s.Holder, s.Successor]));
-        lock (_gate)
-            (_holder.Node, _holder.View.Exited) = (status, exited ?? _holder.View.Exited);
-        _runner.Run(_holder.Step());
-        var (now, next, interval) = Read(holder => (holder.Phase, holder.View.Table, holder.Interval));
-        if (now == SeatPhase.Held && phase != now)
-            _files.Sweep(next.Seats.Select(seat => seat.Holder));
-        _node?.Stepped();
-
-        // Processes that race for a row would otherwise stay in step.
-        var delay = now == SeatPhase.Held ? interval : interval * Random.Shared.NextDouble();
-        for (var isWoken = _wakeUp.Wait(delay); isWoken;)
-            isWoken = _wakeUp.Wait(0);
+        var failure = _events.Thread.Try(() => RunnerFor(_events).Run(procedure, Execute));
+        if (failure is not null)
+            Lose(new JournalException($"The seat cannot be kept: {failure.Message}", failure));
+        return failure is null;
     }
 
-    private bool TryRelease()
+    private void Execute(LocalStatement statement)
     {
-        var (outcome, end) = (new Outcome(), JournalHold.Now + ReleaseTime);
-        var status = _node?.Status ?? NodeStatus.Starting;
-        lock (_gate)
-            _holder.Node = status;
-        do
-            _runner.Run(_holder.Release(Farewell, outcome));
-        while (outcome.HasFailed && JournalHold.Now < end && _events.Thread.TrySleep(TimeSpan.FromMilliseconds(Random.Shared.Next(50))));
-        return !outcome.HasFailed;
+        switch (statement)
+        {
+            case ReadNode read when _node is { } node:
+                read.Status = node.Status;
+                break;
+            case NotifyNode:
+                _node?.Stepped();
+                break;
+            case FindExited search:
+                search.Exited = _files.FindExited(search.Processes);
+                break;
+            case DeleteProofs delete:
+                _files.Sweep(delete.Holders);
+                break;
+            case Pause pause:
+                for (var isWoken = _wakeUp.Wait(pause.Length * (pause.IsRandom ? Random.Shared.NextDouble() : 1)); isWoken;)
+                    isWoken = _wakeUp.Wait(0);
+                break;
+        }
     }
 
     private void Publish()
@@ -167,15 +167,6 @@ internal sealed class KeeperThread
             return;
         _chosen.TrySetResult(seat);
         if (_holder.MayOpenJournal)
-            _taken.TrySetResult(seat);
+            _opened.TrySetResult(seat);
     }
-}
-
-/// <summary>The node that runs on a seat. It is called on the seat's thread.</summary>
-internal interface ISeatNode
-{
-    NodeStatus Status { get; }
-
-    /// <summary>The table has been read again, or that has failed.</summary>
-    void Stepped();
 }

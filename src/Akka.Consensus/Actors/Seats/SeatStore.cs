@@ -1,11 +1,12 @@
 using Akka.Actor;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Event;
 
-namespace Akka.Consensus.Journal.Seats;
+namespace Akka.Consensus.Actors.Seats;
 
-/// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="KeeperThread.Taken"/> (rule 2).</summary>
+/// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="KeeperThread.Opened"/> (rule 2).</summary>
 internal sealed class SeatStore : IJournalStore, IJournalRows
 {
     private readonly Seat _seat;
@@ -57,7 +58,7 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
     public void ReportRetries(Action<string> report) => _rows.Retrying = problem =>
     {
         // After the loss of the seat, no attempt can succeed, and that loss has its own message.
-        if (!Hold.Taken.IsCompleted)
+        if (!Hold.Lost.IsCompleted)
             report(problem);
     };
 
