@@ -88,6 +88,25 @@ public abstract class PluginVoterSpec : IDisposable
     }
 
     [Fact]
+    public async Task A_voter_should_stop_if_the_database_loses_rows_that_it_has_only_recovered()
+    {
+        await using (var former = Voter())
+            await WriteRowAsync(JournalExtension.Get(former.System).Journal);
+        var faults = new StatementFaults();
+        await using var voter = Voter(faults: faults);
+        await voter.LockOnceAsync();
+        var journal = JournalExtension.Get(voter.System).Journal;
+        Assert.Equal(1, await journal.Thread.RunAsync(() => journal.Highest("role")));
+        Execute("DELETE FROM journal WHERE persistence_id LIKE '%/role'");
+
+        var failed = faults.FailAsync<Core.Seats.InsertRows>(_ => true);
+        _ = voter.LockOnceAsync();
+
+        await failed;
+        Assert.Contains("lacks the last rows", await voter.FailedAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Tier", "long")]
     public async Task A_failed_save_should_leave_the_previous_snapshot()
     {
@@ -260,8 +279,15 @@ public abstract class PluginVoterSpec : IDisposable
 
     internal static string Refusal(Func<SoleVoter> start) => Assert.ThrowsAny<JournalException>(start).Message;
 
-    internal SoleVoter Voter(string settings = "", string? folder = null, string id = "node-1") =>
-        new(folder ?? Folder, $"journal.store = plugin, {settings}", id, Further.WithFallback(Application));
+    /// <summary>Writes the first row of a persistence id that no role uses.</summary>
+    internal static Task<Done> WriteRowAsync(IJournalTable journal) => journal.Thread.RunAsync(() =>
+    {
+        journal.Write([new Persistent(new StoredRow([1]), 1, "role")]);
+        return Done.Instance;
+    });
+
+    internal SoleVoter Voter(string settings = "", string? folder = null, string id = "node-1", StatementFaults? faults = null) =>
+        new(folder ?? Folder, $"journal.store = plugin, {settings}", id, Further.WithFallback(Application), faults?.Setup);
 
     /// <summary>Runs a statement, and returns its first value.</summary>
     protected abstract object? Execute(string sql);

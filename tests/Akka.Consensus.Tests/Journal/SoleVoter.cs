@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 
 namespace Akka.Consensus.Tests.Journal;
@@ -6,13 +7,14 @@ namespace Akka.Consensus.Tests.Journal;
 /// <summary>A cluster of one voter in this process, with optional settings under <c>akka.consensus</c>.</summary>
 internal sealed class SoleVoter : IAsyncDisposable
 {
-    public SoleVoter(string folder, string settings = "", string id = "node-1", Config? further = null)
+    public SoleVoter(string folder, string settings = "", string id = "node-1", Config? further = null, Setup? setup = null)
     {
-        System = ActorSystem.Create("consensus", TestBed.BaseConfig($$"""
+        var bootstrap = BootstrapSetup.Create().WithConfig(TestBed.BaseConfig($$"""
             akka { loglevel = ERROR, cluster.roles = ["consensus", "consensus-node.{{id}}", "consensus-group.default"] }
             akka.consensus { node-id = {{id}}, members = [{{id}}], data-dir = {{Quoted(folder)}}, restart.max-backoff = 200ms
               client.session-ttl = 10m, {{settings}} }
             """).WithFallback(further ?? Config.Empty));
+        System = ActorSystem.Create("consensus", setup is null ? ActorSystemSetup.Create(bootstrap) : bootstrap.And(setup));
         Restarts = new RestartWatch(System);
         try
         {

@@ -1,0 +1,213 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Seats;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Tests.Journal;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Persistence.Sql.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Seats;
+
+/// <summary>The parts of the rules of seats that the shell keeps, and that the simulator therefore cannot check.</summary>
+[Trait("Tier", "gate")]
+public sealed class SeatShellSpec : TestBed
+{
+    private const string Provider = "SQLite.MS";
+
+    private readonly StatementFaults _faults = new();
+    private readonly List<Replica> _replicas = [];
+
+    private string Connection => $"Data Source={Folder}/application.db";
+
+    [Fact]
+    public async Task A_process_should_not_open_the_journal_of_a_seat_that_it_has_only_reserved()
+    {
+        var holder = await StartAsync();
+        await holder.TokenAsync();
+        holder.Consensus.View.IsStopping = true;
+        await UntilAsync(() => holder.Keeper.Read(seat => seat.View.Table.Seats[0].IsStopping));
+
+        var successor = await StartAsync();
+
+        Assert.Equal(SeatPhase.Waiting, successor.Keeper.Read(seat => seat.Phase));
+        Assert.False(successor.Keeper.Opened.IsCompleted);
+        await holder.DecideAsync("after the reservation");
+        Assert.False(successor.Consensus.JournalOpened.IsCompleted);
+        await holder.DisposeAsync();
+        Assert.Equal("after the reservation", await successor.DecideAsync("after the take"));
+    }
+
+    [Fact]
+    public async Task A_vote_should_count_once_if_the_answer_to_its_insert_is_lost()
+    {
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var lost = _faults.LoseAnswerAsync<InsertRows>(IsOf("default-acceptor"));
+
+        var token = await replica.TokenAsync();
+
+        await lost;
+        Assert.DoesNotContain(replica.Log, line => line.Contains("restarting", StringComparison.Ordinal));
+        await replica.DisposeAsync();
+        Assert.True(await (await StartAsync()).TokenAsync() > token);
+    }
+
+    [Fact]
+    public async Task A_write_should_not_count_if_its_insert_arrives_after_a_takeover()
+    {
+        var replica = await StartAsync();
+        await UntilIdleAsync(replica);
+        var (journal, takeover) = (JournalExtension.Get(replica.System).Journal, new TaskCompletionSource());
+        var delayed = _faults.DelayAsync<InsertRows>(IsOf("role"), takeover.Task);
+        var write = PluginVoterSpec.WriteRowAsync(journal);
+        await delayed;
+
+        ChangeTable(replica, table => table.With(table.Seats[0].TakenBy(process: 2, TimeSpan.FromHours(1), table.Next)));
+        takeover.SetResult();
+
+        Assert.Contains("was given up", (await Assert.ThrowsAsync<IOException>(() => write)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_read_should_confirm_the_hold_from_the_time_before_it_was_sent()
+    {
+        var (replica, answer) = (await StartAsync(), new TaskCompletionSource());
+        var read = await _faults.DelayAnswerAsync<ReadHighest>(highest => highest.Stream == SeatTable.Stream, answer.Task);
+        var executedBy = JournalHold.Now;
+
+        answer.SetResult();
+
+        await UntilAsync(() => replica.Keeper.Read(_ => read.AnsweredAt) >= executedBy);
+        Assert.True(read.SentAt < executedBy);
+    }
+
+    [Fact]
+    public async Task Clients_should_reach_no_other_process_while_the_hold_has_lapsed()
+    {
+        var replica = await StartAsync("seats.takeover-wait = 5s");
+        var (routes, other) = (replica.Consensus.Peers.Routes, new Address("akka.tcp", replica.System.Name, "127.0.0.1", FirstPort));
+        routes.Gates.Contacts!.Add(other);
+        await UntilAsync(MaySend);
+
+        _faults.IsAway = true;
+
+        // After a failure, a statement that was still under way cannot confirm the hold by itself.
+        await UntilAsync(() => replica.Keeper.Read(seat => seat.Failure) is not null && !replica.Keeper.Hold.IsConfirmed);
+        Assert.False(MaySend());
+        _faults.IsAway = false;
+        await UntilAsync(MaySend);
+
+        bool MaySend() => !routes.At(other, Role.Proposer).IsNobody();
+    }
+
+    [Fact]
+    public async Task A_holder_should_stop_if_the_database_loses_rows_that_it_has_only_recovered()
+    {
+        await using (var former = await StartAsync())
+        {
+            await former.Consensus.JournalOpened;
+            await PluginVoterSpec.WriteRowAsync(JournalExtension.Get(former.System).Journal);
+        }
+
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var (consensus, journal) = (replica.Consensus, JournalExtension.Get(replica.System).Journal);
+        Assert.Equal(1, await journal.Thread.RunAsync(() => journal.Highest("role")));
+
+        SqlitePluginSpec.Execute(Connection, "DELETE FROM journal WHERE persistence_id LIKE '%/role'");
+        await _faults.FailAsync<ReadHighest>(_ => true);
+
+        Assert.Contains("lacks the last rows", await consensus.Failed.WaitAsync(Patience), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_seat_with_a_new_id_should_ignore_the_snapshot_of_its_former_id()
+    {
+        var voter = await StartAsync();
+        var former = await AddRemovedSeatAsync(voter);
+        var snapshot = SnapshotPiecesSpec.Of(Versions.Fifth, mebibytes: 1);
+        var content = voter.System.Serialization.Serialize(snapshot);
+
+        var renewed = await StartAsync();
+        await renewed.Consensus.JournalOpened;
+
+        // The former holder's statement arrives after the new one has deleted what it found.
+        voter.Keeper.Snapshots.Write($"{former.Prefix}role", former.SnapshotNumber(1), content);
+        var table = JournalExtension.Get(renewed.System).Snapshots;
+        Assert.Equal(former.Prefix, (await renewed.Keeper.Opened).Prefix);
+        Assert.Null(table.Load("role", NoLogger.Instance));
+        voter.Keeper.Snapshots.Write($"{former.Prefix}role", (await renewed.Keeper.Opened).SnapshotNumber(1), content);
+        Assert.NotNull(table.Load("role", NoLogger.Instance));
+    }
+
+    [Theory]
+    [InlineData(nameof(Role.Coordinator), true)]
+    [InlineData(nameof(Role.CommitAcceptor), true)]
+    [InlineData(nameof(Role.Acceptor), false)]
+    public async Task A_removed_seat_should_keep_its_id_only_if_transactions_may_need_its_journal(string roleWithRows, bool keepsId)
+    {
+        var voter = await StartAsync();
+        var removed = await AddRemovedSeatAsync(voter);
+        Insert(voter, removed.Prefix + RoleActor.PersistenceOf("default", Enum.Parse<Role>(roleWithRows)).Id, number: 1, [1]);
+        Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
+
+        var chosen = await Task.Run(() => Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+
+        var id = new NodeId(chosen.GetString("akka.consensus.node-id"));
+        ChosenSeat.Claim(id).Release();
+        Assert.Equal((removed.Name, keepsId), (NodeName.Of(id), id == removed.Id));
+    }
+
+    public override async Task DisposeAsync()
+    {
+        _faults.IsAway = false;
+        await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
+        await base.DisposeAsync();
+    }
+
+    private static Predicate<InsertRows> IsOf(string role) => insert => insert.Batch.Stream.EndsWith($"/{role}", StringComparison.Ordinal);
+
+    /// <summary>After it has recorded its address and its group, a sole voter does not change the table by itself.</summary>
+    private static Task UntilIdleAsync(Replica voter) => UntilAsync(async () => await voter.TokenAsync() > 0
+        && voter.Keeper.Read(holder => holder.View.Table) is { Seats: [{ Address: not "" }] } table
+        && table.Revision == voter.Consensus.Peers.Identity.Membership.Revision);
+
+    /// <summary>The seat of a learner that crashed, and that the group has removed.</summary>
+    private static async Task<Seat> AddRemovedSeatAsync(Replica voter)
+    {
+        await UntilIdleAsync(voter);
+        return ChangeTable(voter, table => table.With(Seat.Create(index: 1, generation: 0, process: 2, table.Next) with
+        {
+            TakenIn = table.Next,
+            IsRemoved = true,
+        })).Seats[1];
+    }
+
+    /// <summary>Writes the next row as another process would.</summary>
+    private static SeatTable ChangeTable(Replica replica, Func<SeatTable, SeatTable> change)
+    {
+        var table = change(replica.Keeper.Read(holder => holder.View.Table));
+        Insert(replica, SeatTable.Stream, table.Next, table.ToRow());
+        return table;
+    }
+
+    private static void Insert(Replica replica, string stream, long number, byte[] row)
+    {
+        var events = replica.Keeper.Plugins.OpenEvents("other-process");
+        events.Write(stream, (number, row));
+        events.Thread.Close();
+    }
+
+    private async Task<Replica> StartAsync(string settings = "")
+    {
+        _replicas.Add(await Replica.StartAsync(akka => akka.AddSetup(_faults.Setup).WithSqlPersistence(Connection, Provider),
+            Path.Combine(Folder, $"replica-{_replicas.Count}"), settings));
+        return _replicas[^1];
+    }
+}
