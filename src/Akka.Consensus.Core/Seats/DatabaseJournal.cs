@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Seats;
 
 /// <summary>
@@ -23,6 +25,7 @@ internal class DatabaseJournal(RowCheck rows, SeatHolder? holder)
     /// </summary>
     public IEnumerable<Statement> Write(IReadOnlyList<RowBatch> batches, Outcome outcome)
     {
+        RequireSeat();
         var unwritten = new Queue<RowBatch>(batches);
         var attempt = new Outcome();
         for (var isRetry = false; (outcome.Failure ??= Refusal) is null; isRetry = true)
@@ -43,11 +46,14 @@ internal class DatabaseJournal(RowCheck rows, SeatHolder? holder)
     /// <summary>Replaces a seat's snapshot. Older ones stay until it counts, because a successor may have read one (rule 5).</summary>
     public IEnumerable<Statement> Save(string stream, byte[] content, Outcome outcome)
     {
+        RequireSeat();
         if ((outcome.Failure = Refusal) is not null)
             yield break;
         var store = new StoreSnapshot(stream, NextSnapshotNumber(), content);
         yield return store;
-        foreach (var statement in rows.HasFailed(store, outcome) ? [] : ConfirmSnapshot(outcome))
+        if (rows.HasFailed(store, outcome))
+            yield break;
+        foreach (var statement in ConfirmSnapshot(outcome))
             yield return statement;
         if (outcome.HasFailed)
             yield break;
@@ -65,36 +71,43 @@ internal class DatabaseJournal(RowCheck rows, SeatHolder? holder)
 
     private IEnumerable<Statement> Confirm(Outcome outcome) => holder?.Confirm(outcome) ?? rows.Run(outcome);
 
+    private void RequireSeat() => Invariant.Require(holder is null or { MayOpenJournal: true } or { Phase: SeatPhase.Ended },
+        "a journal is written before its seat is taken");
+
+    /// <summary>Stores the batches that do not count yet, and confirms them. A failure of <c>attempt</c> is worth a retry.</summary>
     private IEnumerable<Statement> Attempt(Queue<RowBatch> unwritten, bool isRetry, Outcome attempt, Outcome outcome)
     {
         attempt.Failure = null;
-        for (; unwritten.TryPeek(out var batch); isRetry = false)
+
+        // Only the first batch of a retry can have been sent before.
+        for (var mayBeStored = isRetry; unwritten.TryPeek(out var batch); mayBeStored = false)
         {
-            foreach (var statement in rows.IsDue ? Confirm(attempt) : [])
+            foreach (var statement in attempt.Sequence(CheckRowsIfDue, _ => Store(batch, mayBeStored, attempt, outcome)))
                 yield return statement;
-            if (attempt.HasFailed)
+            if (attempt.HasFailed || outcome.HasFailed)
                 yield break;
-            var highest = new ReadHighest(batch.Stream);
-            if (isRetry)
-                yield return highest;
-            if (rows.HasFailed(highest, attempt))
-                yield break;
-
-            // A failed insert may have been stored. Each row has the checksum of the one before, so the last one stands for all.
-            Statement next = highest.Number < batch.First ? new InsertRows(batch) : new ReadRow(batch.Stream, batch.Last);
-            yield return next;
-            if (rows.HasFailed(next, attempt))
-                yield break;
-            if (next is ReadRow found && found.Row?.SequenceEqual(batch.Rows[^1]) != true)
-            {
-                outcome.Failure = $"A late write of a former process has taken row {batch.First} of '{batch.Stream}'.";
-                yield break;
-            }
-
             rows.Count(batch.Stream, unwritten.Dequeue().Last);
         }
 
         foreach (var statement in ConfirmRows(attempt))
             yield return statement;
+    }
+
+    /// <summary>Rule 9: an insert must not leave a gap behind rows that the database has lost.</summary>
+    private IEnumerable<Statement> CheckRowsIfDue(Outcome outcome) => rows.IsDue ? Confirm(outcome) : [];
+
+    private IEnumerable<Statement> Store(RowBatch batch, bool mayBeStored, Outcome attempt, Outcome outcome)
+    {
+        var highest = new ReadHighest(batch.Stream);
+        if (mayBeStored)
+            yield return highest;
+        if (rows.HasFailed(highest, attempt))
+            yield break;
+
+        // A failed insert may have been stored. Each row has the checksum of the one before, so the last one stands for all.
+        Statement next = highest.Number < batch.First ? new InsertRows(batch) : new ReadRow(batch.Stream, batch.Last);
+        yield return next;
+        if (!rows.HasFailed(next, attempt) && next is ReadRow found && found.Row?.SequenceEqual(batch.Rows[^1]) != true)
+            outcome.Failure = $"A late write of a former process has taken row {batch.First} of '{batch.Stream}'.";
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Seats;
 
@@ -17,7 +18,6 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     private const int RowBits = 48;
     private const int GenerationsPerStream = 1 << 14;
     private const int SnapshotBits = 32;
-    private const string NamePrefix = "seat-";
 
     /// <summary>A random part of the names of its streams. So a new table never finds the rows or snapshots of a deleted one.</summary>
     public uint Key { get; init; }
@@ -71,25 +71,28 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     /// <summary>Precedes the names of the seat's streams.</summary>
     public string Prefix => string.Create(CultureInfo.InvariantCulture, $"#{Name}.{Key:x8}/");
 
-    /// <summary>Whether an id has the form of a seat's. That selects only the advice for an operator.</summary>
-    public static bool IsIdOfSeat(string id) => id.StartsWith(NamePrefix, StringComparison.Ordinal);
-
     /// <summary>A seat with a new id, which a process creates in a row.</summary>
     public static Seat Create(int index, long generation, long process, long row)
     {
-        var (name, key) = (string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{index}"), unchecked((uint)process));
+        var (name, key) = (string.Create(CultureInfo.InvariantCulture, $"seat-{index}"), unchecked((uint)process));
         return new Seat(index, NodeName.Incarnation(name, key), generation, row) { Key = key };
     }
 
     /// <summary>This seat with a new id and an empty journal. It keeps its streams until their numbers are used up.</summary>
-    public Seat Renewed(long process, long row) => Create(Index, Generation + 1, process, row) is var next && next.RowBase == 0
-        ? next
-        : next with { Key = Key };
+    public Seat Renewed(long process, long row)
+    {
+        Invariant.Require(IsFree && IsRemoved, "the journal of a holder or of a member is discarded");
+        var next = Create(Index, Generation + 1, process, row);
+        return next.RowBase == 0 ? next : next with { Key = Key };
+    }
 
     /// <summary>The number of the holder's nth snapshot. It is above those of all former holders (rule 5).</summary>
     public long SnapshotNumber(long count) => (TakenIn << SnapshotBits) + count;
 
     public Seat Freed() => this with { Holder = 0, ChallengedIn = 0, Address = "", IsStopping = false };
+
+    public Seat Released(Farewell farewell) =>
+        Freed() with { IsHandedOver = farewell.IsHandedOver, IsRemoved = IsRemoved || farewell.IsRemoved, IsDamaged = farewell.IsDamaged };
 
     public Seat TakenBy(long process, TimeSpan wait, long row) =>
         Freed() with { Holder = process, TakenIn = row, AnsweredIn = row, Wait = wait, Successor = 0, IsHandedOver = false };

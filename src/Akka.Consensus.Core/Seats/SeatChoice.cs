@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Seats;
 
 /// <summary>
@@ -36,30 +38,39 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
     public SeatTable Next(SeatTable table)
     {
         if (table.Seats.IsEmpty)
-            return Found(table);
-        var open = table.Needed.Where(IsOpen).ToList();
-        if (open.Find(seat => seat.IsFree) is { } free)
+            return CreateFirstSeat(table);
+
+        // A voter's seat comes first, because the quorum may depend on it.
+        if (table.Needed.FirstOrDefault(seat => seat.IsFree && IsOpen(seat)) is { } free)
             return Take(table, free);
-        if (!table.Needed.Any(seat => seat.IsFree && AwaitsSuccessor(seat)) && table.IsMajority(Stays))
+
+        // A group that has its quorum can add this process as a learner, which is faster than a takeover.
+        if (table.IsMajority(Stays) && !MayLeaveVoterFree(table))
             return TakeSpare(table);
-        if (!view.IsRecent(table.AskedIn) || table.Needed.Any(seat => IsUnknown(seat) && seat.ChallengedIn == 0))
+
+        // Old rows do not show who runs. So the holders and the successors are asked, and get some time to answer.
+        if (!HasAskedAll(table))
             return ChallengeVoters(table) with { AskedIn = table.Next };
         _askedAt ??= view.Now;
-        var hasWaited = view.HasWaited(_askedAt);
-        if (table.OfVoters.FirstOrDefault(seat => IsOpen(seat) && (IsUnknown(seat) ? hasWaited : seat.IsStopping)) is { } awaited)
+        if (table.OfVoters.FirstOrDefault(seat => IsOpen(seat) && WillBeFree(seat)) is { } awaited)
             return table.With(awaited with { Successor = process, ReservedIn = table.Next });
-        return hasWaited ? TakeSpare(table) : table;
+
+        // When that time is over, each voter's seat is in use, reserved or damaged.
+        return view.HasWaited(_askedAt) ? TakeSpare(table) : table;
     }
 
     /// <summary>Takes a free seat. The voters answer its challenges with their addresses.</summary>
-    public SeatTable Take(SeatTable table, Seat seat) =>
-        ChallengeVoters(table.With(seat.TakenBy(process, settings.TakeoverWait, table.Next)));
+    public SeatTable Take(SeatTable table, Seat seat)
+    {
+        Invariant.Require(seat is { IsFree: true, IsDamaged: false }, "a seat is taken although it is held or damaged");
+        return ChallengeVoters(table.With(seat.TakenBy(process, settings.TakeoverWait, table.Next)));
+    }
 
     /// <summary>Only a journal that no quorum and no transaction can need is discarded.</summary>
     protected virtual bool MayDiscard(Seat seat) =>
         seat.IsRemoved && (seat.IsHandedOver || seat.IsDamaged || !_hasTransactions[seat.TakenIn]);
 
-    private SeatTable Found(SeatTable table)
+    private SeatTable CreateFirstSeat(SeatTable table)
     {
         var first = Seat.Create(index: 0, generation: 0, process, table.Next);
         return Take(table, first) with { Voters = [first.Id] };
@@ -67,15 +78,16 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
 
     private SeatTable TakeSpare(SeatTable table)
     {
-        if (FindSpare(table) is { } spare)
-        {
-            return NeedsInspection(spare)
-                ? table
-                : Take(table, MayDiscard(spare) ? spare.Renewed(process, table.Next) : spare);
-        }
+        if (FindSpare(table) is not { } spare)
+            return AddSeat(table);
+        if (NeedsInspection(spare))
+            return table;
+        return Take(table, MayDiscard(spare) ? spare.Renewed(process, table.Next) : spare);
+    }
 
-        var swept = table.Challenging(table.Seats.Except(table.Needed).Where(seat => IsUnknown(seat) && seat.ChallengedIn == 0)
-            .OrderBy(seat => seat.AnsweredIn).Take(SweptSeats));
+    private SeatTable AddSeat(SeatTable table)
+    {
+        var swept = table.Challenging(table.Seats.Except(table.Needed).Where(IsUnasked).OrderBy(seat => seat.AnsweredIn).Take(SweptSeats));
         return table.Seats.Length == SeatTable.MaxSeats
             ? swept
             : Take(swept, Seat.Create(table.Seats.Length, generation: 0, process, table.Next));
@@ -91,7 +103,18 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
 
     private SeatTable ChallengeVoters(SeatTable table) => table.Challenging(table.Needed.Where(IsUnknown));
 
+    private bool HasAskedAll(SeatTable table) => view.IsRecent(table.AskedIn) && !table.Needed.Any(IsUnasked);
+
+    /// <summary>Whether a voter's seat is free, and reserved by a process that may have crashed. This one may have to take it.</summary>
+    private bool MayLeaveVoterFree(SeatTable table) => table.Needed.Any(seat => seat.IsFree && AwaitsSuccessor(seat));
+
+    /// <summary>Whether a holder has not answered in time, or has announced its stop.</summary>
+    private bool WillBeFree(Seat seat) => IsUnknown(seat) ? view.HasWaited(_askedAt) : seat.IsStopping;
+
+    /// <summary>Whether a seat has a holder that has not written since this process started.</summary>
     private bool IsUnknown(Seat seat) => !seat.IsFree && !view.IsRecent(seat.AnsweredIn);
+
+    private bool IsUnasked(Seat seat) => IsUnknown(seat) && seat.ChallengedIn == 0;
 
     private bool Stays(Seat seat) => !seat.IsFree && !IsUnknown(seat) && !seat.IsStopping;
 
@@ -101,5 +124,6 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
     private bool AwaitsSuccessor(Seat seat) =>
         seat.Successor != 0 && !HasSuccessor(seat) && !view.Exited.Contains(seat.Successor) && !view.HasWaited(_askedAt);
 
+    /// <summary>Whether this process may take or reserve a seat without getting in the way of another.</summary>
     private bool IsOpen(Seat seat) => !seat.IsDamaged && !HasSuccessor(seat) && !AwaitsSuccessor(seat);
 }

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Seats;
 
 internal enum SeatPhase
@@ -101,13 +103,11 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Reads the table, and changes it if that is due.</summary>
     public IEnumerable<Statement> Step()
     {
-        // The first step only reads, so that the shell can look for exited holders before a seat is chosen.
-        var (outcome, isFirst) = (new Outcome(), !view.HasRead);
-        foreach (var statement in Refresh(outcome))
-            yield return statement;
-        foreach (var statement in !outcome.HasFailed && Phase == SeatPhase.Choosing ? choice.Inspect(outcome) : [])
-            yield return statement;
-        foreach (var statement in outcome.HasFailed || isFirst ? [] : Change(Decide(), outcome))
+        var outcome = new Outcome();
+
+        // The first step only reads, so that the keeper can look for exited holders before a seat is chosen.
+        var steps = view.HasRead ? outcome.Sequence(Refresh, InspectSpareSeat, ChangeIfDue) : outcome.Sequence(Refresh, InspectSpareSeat);
+        foreach (var statement in steps)
             yield return statement;
         Failure = outcome.Failure;
     }
@@ -127,16 +127,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         EndBeforeRelease();
         foreach (var statement in view.Read(outcome))
             yield return statement;
-        var table = view.Table;
-        if (outcome.HasFailed || table.Seats.FirstOrDefault(s => s.Holder == process || s.Successor == process) is not { } seat)
+        if (outcome.HasFailed || view.Table.Seats.FirstOrDefault(s => s.Holder == process || s.Successor == process) is not { } seat)
             yield break;
-        var left = seat.Holder != process ? seat with { Successor = 0 } : seat.Freed() with
-        {
-            IsHandedOver = farewell.IsHandedOver,
-            IsRemoved = seat.IsRemoved || farewell.IsRemoved,
-            IsDamaged = farewell.IsDamaged,
-        };
-        foreach (var statement in Change(table.With(left).With(Node.Membership), outcome))
+        var left = seat.Holder == process ? seat.Released(farewell) : seat with { Successor = 0 };
+        foreach (var statement in Change(view.Table.With(left).With(Node.Membership), outcome))
             yield return statement;
         if (!outcome.HasFailed && view.Table.Seats.Any(s => s.Holder == process))
             outcome.Failure = "The table of seats has changed.";
@@ -154,24 +148,41 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             (Phase, HeldUntil, Loss) = (SeatPhase.Ended, TimeSpan.MinValue, reason);
     }
 
+    /// <summary>Reads the table, and checks the journal if that is due (rule 9). Only if both succeed does the hold last longer.</summary>
     private IEnumerable<Statement> Refresh(Outcome outcome)
+    {
+        foreach (var statement in outcome.Sequence(ReadTable, rows.Run))
+            yield return statement;
+        if ((view.Loss ?? rows.Loss) is { } loss)
+            End($"{loss} Restart all replicas.");
+        if (!outcome.HasFailed && Phase == SeatPhase.Held)
+            ExtendHold();
+    }
+
+    private IEnumerable<Statement> ReadTable(Outcome outcome)
     {
         foreach (var statement in view.Read(outcome))
             yield return statement;
         if (!outcome.HasFailed)
             Follow(view.Table);
-        foreach (var statement in outcome.HasFailed ? [] : rows.Run(outcome))
-            yield return statement;
-        if ((view.Loss ?? rows.Loss) is { } loss)
-            End($"{loss} Restart all replicas.");
-        if (!outcome.HasFailed && Phase == SeatPhase.Held && ValidUntil(view.Table.Seats[Seat!.Index], view.CurrentAt) is { } until)
-            HeldUntil = until > HeldUntil ? until : HeldUntil;
     }
 
+    private IEnumerable<Statement> InspectSpareSeat(Outcome outcome) => Phase == SeatPhase.Choosing ? choice.Inspect(outcome) : [];
+
+    private IEnumerable<Statement> ChangeIfDue(Outcome outcome) => Change(Decide(), outcome);
+
+    private void ExtendHold()
+    {
+        var own = view.Table.Seats[Seat!.Index];
+        Invariant.Require(own.Holder == process, "a hold is extended on the seat of another process");
+        if (ValidUntil(own, view.CurrentAt) is { } until && until > HeldUntil)
+            HeldUntil = until;
+    }
+
+    /// <summary>The phase follows only what was read, because an insert proves nothing.</summary>
     private void Follow(SeatTable table)
     {
         var held = table.Seats.FirstOrDefault(seat => seat.Holder == process);
-        var same = table.Seats.FirstOrDefault(seat => seat.Id == Seat?.Id);
         switch (Phase)
         {
             case SeatPhase.Held when held?.TakenIn != Seat!.TakenIn:
@@ -179,42 +190,47 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
                     + "akka.consensus.seats.takeover-wait. Restart the process.");
                 break;
             case SeatPhase.Choosing or SeatPhase.Waiting when held is not null:
+                Invariant.Require(Seat is null || Seat.Id == held.Id, "a process holds another seat than the one that gave it its id");
                 (Phase, Seat) = (SeatPhase.Held, held);
                 break;
             case SeatPhase.Choosing when table.Seats.FirstOrDefault(seat => seat.Successor == process) is { } reserved:
                 (Phase, Seat) = (SeatPhase.Waiting, reserved);
                 break;
-            case SeatPhase.Waiting when same is null || same.Successor != process || same.IsDamaged
-                || same is { IsFree: false, IsStopping: false, ChallengedIn: 0 }:
+            case SeatPhase.Waiting when !IsWorthWaitingFor(table.Seats.FirstOrDefault(seat => seat.Id == Seat!.Id)):
                 End($"This process has waited for the seat {Seat!.Name}, which is not available after all. Restart it to take another.");
                 break;
         }
     }
 
-    private SeatTable Decide()
-    {
-        var table = view.WithoutSilent(process);
-        switch (Phase)
-        {
-            case SeatPhase.Choosing:
-                return view.WithProgress(choice.Next(table));
-            case SeatPhase.Waiting:
-                return view.WithProgress(Await(table, table.Seats[Seat!.Index]));
-            case SeatPhase.Held:
-                table = _upkeep.Next(table, table.Seats[Seat!.Index], Node);
-                if (!_upkeep.MustRestart)
-                    return table;
-                End($"The group needs a holder on a free voter's seat. Restart this process, which holds {Seat.Name}, to take it.");
-                break;
-        }
+    /// <summary>A holder that has answered its challenge, and does not stop, keeps its seat.</summary>
+    private bool IsWorthWaitingFor(Seat? reserved) => reserved is { IsDamaged: false } && reserved.Successor == process
+        && (reserved.IsFree || reserved.IsStopping || reserved.ChallengedIn != 0);
 
+    /// <summary>The table that this process wants. Whatever its phase is, it frees the seats of holders that are gone (rule 1).</summary>
+    private SeatTable Decide() => Phase switch
+    {
+        SeatPhase.Choosing => view.WithProgress(choice.Next(view.WithoutSilent(process))),
+        SeatPhase.Waiting => view.WithProgress(Await(view.WithoutSilent(process))),
+        SeatPhase.Held => Maintain(view.WithoutSilent(process)),
+        _ => view.Table,
+    };
+
+    private SeatTable Maintain(SeatTable table)
+    {
+        var next = _upkeep.Next(table, table.Seats[Seat!.Index], Node);
+        if (!_upkeep.MustRestart)
+            return next;
+        End($"The group needs a holder on a free voter's seat. Restart this process, which holds {Seat.Name}, to take it.");
         return view.Table;
     }
 
-    private SeatTable Await(SeatTable table, Seat seat)
+    private SeatTable Await(SeatTable table)
     {
+        var seat = table.Seats[Seat!.Index];
         if (seat.IsFree)
             return choice.Take(table, seat);
+
+        // A starting process has asked whether the successors run. Without an answer, it would reserve this seat for itself.
         if (table.AskedIn > seat.ReservedIn)
             seat = seat with { ReservedIn = table.Next };
 
@@ -227,6 +243,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         if (ReferenceEquals(next, view.Table))
             yield break;
+        TableChange.Check(view.Table, next, process);
         var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
         yield return insert;
 

@@ -2,7 +2,7 @@ namespace Akka.Consensus.Core.Seats;
 
 /// <summary>
 /// A request to the application's database. A procedure is an iterator that yields statements. The shell executes each one and fills in
-/// its result before it resumes the procedure. Procedures may interleave, but the shell resumes only one at a time.
+/// its result before it resumes the <see cref="ProcedureRun"/>. Procedures may interleave, but only one is resumed at a time.
 /// </summary>
 internal abstract class Statement
 {
@@ -78,4 +78,16 @@ internal sealed class Outcome
     public string? Failure { get; set; }
 
     public bool HasFailed => Failure is not null;
+
+    /// <summary>Runs procedures one after another, and ends with the first that fails.</summary>
+    public IEnumerable<Statement> Sequence(params Func<Outcome, IEnumerable<Statement>>[] procedures)
+    {
+        foreach (var procedure in procedures)
+        {
+            foreach (var statement in procedure(this))
+                yield return statement;
+            if (HasFailed)
+                yield break;
+        }
+    }
 }
