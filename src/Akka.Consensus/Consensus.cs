@@ -19,7 +19,6 @@ namespace Akka.Consensus;
 public sealed class Consensus : IExtension
 {
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private IJournalStore? _store;
 
     internal Consensus(ExtendedActorSystem system)
     {
@@ -104,7 +103,7 @@ public sealed class Consensus : IExtension
     internal Task JournalOpened { get; private set; } = Task.CompletedTask;
 
     /// <summary>What this node's journal or seat waits for; null for nothing.</summary>
-    internal string? JournalProblem => _store?.Problem;
+    internal string? JournalProblem => Setup.Store?.Problem;
 
     /// <summary>Whether this node runs the roles of a voter. In its group it may be a learner, or not a member.</summary>
     internal bool IsVoter { get; }
@@ -159,7 +158,7 @@ public sealed class Consensus : IExtension
 
     private void OpenJournal(ExtendedActorSystem system)
     {
-        var store = _store = Setup.OpenJournal(system);
+        var store = Setup.OpenJournal(system);
         var roles = Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
             .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id).ToList();
         store.RequireRows(roles);

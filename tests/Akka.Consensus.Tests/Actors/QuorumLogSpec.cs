@@ -47,6 +47,14 @@ public sealed class QuorumLogSpec
     }
 
     [Fact]
+    public void A_group_with_seats_should_need_replicas_and_no_particular_voter()
+    {
+        Run("in-database = on, name = seat-0, voters = 5", (60, "", "b"), (60, "bc", null));
+
+        _log.ShouldBe("^WARNING The voter b is unreachable", "^WARNING The voter c", "^ERROR The quorum is lost.* Run at least 2 replicas");
+    }
+
+    [Fact]
     public void A_start_and_an_election_should_not_be_logged()
     {
         Run("", (8, "bc", null), (5, "", "b"), (2, "b", null), (60, "", "a"));

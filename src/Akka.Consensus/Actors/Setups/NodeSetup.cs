@@ -48,13 +48,13 @@ internal abstract class NodeSetup(Config config)
     /// <summary>Whether other processes that are stopping still need this node to close their sessions.</summary>
     public virtual bool MustStopLast => false;
 
+    /// <summary>Null until <see cref="OpenJournal"/>, and in a simulation.</summary>
+    public IJournalStore? Store { get; private set; }
+
     protected Config Config => config;
 
     /// <summary>Read on demand, because a host may complete its configuration after <see cref="Identify"/>.</summary>
     protected ConsensusSettings Settings => _settings ??= ConsensusSettings.Create(config);
-
-    /// <summary>Null until <see cref="OpenJournal"/>, and in a simulation.</summary>
-    protected IJournalStore? Store { get; private set; }
 
     /// <summary>Chooses the set-up.</summary>
     /// <param name="system">The ActorSystem's configuration.</param>
