@@ -8,6 +8,7 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     public const int Port = 4053;
     public const string SystemName = "chaos";
     public const string DatabaseHost = "10.42.0.1";
+    public const string SqliteName = "seats.db";
 
     /// <summary>Whether the application runs without Akka.Consensus, with Akka's defaults.</summary>
     public bool IsPlain { get; init; }
@@ -60,7 +61,10 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether the members with seats have one data directory, in which file locks prove their exits.</summary>
     public bool SharesFolder { get; init; }
 
-    /// <summary>The database of the seats.</summary>
+    /// <summary>Whether the seats are in one SQLite file, and not in PostgreSQL.</summary>
+    public bool UsesSqlite { get; init; }
+
+    /// <summary>The PostgreSQL database of the seats.</summary>
     public string DatabaseName { get; init; } = "postgres";
 
     public bool HasSeats => Seats > 0;
@@ -87,6 +91,6 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
         : HasStandaloneVoters ? $"standalone voters, TLS, {Clients} members"
         : (HasSeats ? $"seats {Seats}, takeover-wait {TakeoverWait} s" : $"nodes {Voters + Learners}, other members {Clients}")
-            + $", {(HasOurTransport ? "our" : "Akka's")} transport"
+            + (UsesSqlite ? ", SQLite" : "") + $", {(HasOurTransport ? "our" : "Akka's")} transport"
             + (HasBank ? ", a bank" : "") + (ProvesExits ? ", witness directories" : "") + (HasShortSessions ? ", short sessions" : "");
 }

@@ -138,9 +138,11 @@ internal sealed class Member(Layout layout, int index)
         akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds] });
         if (layout.IsPlain)
             return akka;
-        var connection = layout.HasSeats ? $"Host={Layout.DatabaseHost};Username=postgres;Database={layout.DatabaseName}" : null;
-        if (connection is not null)
-            akka.WithSqlPersistence(connection, "PostgreSQL").AddHocon(Ledger.Settings, HoconAddMode.Prepend);
+        var (connection, provider) = layout.UsesSqlite
+            ? ($"Data Source={Layout.SqliteName}", "SQLite.MS")
+            : ($"Host={Layout.DatabaseHost};Username=postgres;Database={layout.DatabaseName}", "PostgreSQL");
+        if (layout.HasSeats)
+            akka.WithSqlPersistence(connection, provider).AddHocon(Ledger.Settings, HoconAddMode.Prepend);
         if (layout.HasShortSessions)
             akka.AddHocon(ShortSessions, HoconAddMode.Prepend);
         var options = Options();
@@ -149,7 +151,7 @@ internal sealed class Member(Layout layout, int index)
         if (layout.HasLeases)
             akka.WithConsensusClustering();
         if (layout.HasBank)
-            Bank.AddTo(akka, connection);
+            Bank.AddTo(akka, layout.HasSeats ? connection : null);
         return layout.HasOurTransport ? akka.WithConsensusThreads() : akka;
     }
 

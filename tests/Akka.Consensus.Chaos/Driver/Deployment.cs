@@ -23,7 +23,10 @@ internal sealed class Deployment : IAsyncDisposable
         (Layout, Network, _members) = (layout, new Network(layout.Count), [.. Enumerable.Range(0, layout.Count)]);
         _folder = folder;
         Witnesses = new Witnesses(layout, Network, folder);
-        Database = layout.HasBank || layout.HasSeats ? new Database(folder, layout) : null;
+        if (layout.UsesSqlite)
+            Sqlite = new SqliteFile(folder);
+        else if (layout.HasBank || layout.HasSeats)
+            Database = new Database(folder, layout);
         if (layout.HasStandaloneVoters)
             StandaloneVoters.Prepare(folder);
         foreach (var member in Members)
@@ -38,8 +41,11 @@ internal sealed class Deployment : IAsyncDisposable
 
     public Witnesses Witnesses { get; }
 
-    /// <summary>Null without a bank or seats.</summary>
+    /// <summary>Null without a bank or seats in PostgreSQL.</summary>
     public Database? Database { get; }
+
+    /// <summary>Null without seats in SQLite.</summary>
+    public SqliteFile? Sqlite { get; }
 
     /// <summary>The members that should run now.</summary>
     public IReadOnlyList<int> Members

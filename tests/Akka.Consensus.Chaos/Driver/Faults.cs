@@ -10,6 +10,9 @@ internal readonly record struct Period(int Member, double From, double To);
 /// <summary>Injects faults, and remembers whom they touched. Each task completes when its fault has ended. Thread-safe.</summary>
 internal sealed class Faults(Deployment deployment)
 {
+    // A delay in seconds that outlasts each fault.
+    private const double Hang = 600;
+
     private readonly Dictionary<MemberProcess, (int Depth, double Since)> _suspended = [];
     private Task _diskFault = Task.CompletedTask;
 
@@ -137,7 +140,7 @@ internal sealed class Faults(Deployment deployment)
     }
 
     public Task HangDisksAsync(int[] members, double seconds) =>
-        QueueDiskFaultAsync($"Hanging disk for {seconds:0} s", members, delay: 600, seconds);
+        QueueDiskFaultAsync($"Hanging disk for {seconds:0} s", members, Hang, seconds);
 
     public Task SlowDisksAsync(int[] members, double delay, double seconds) =>
         QueueDiskFaultAsync($"Slow disk, {delay:0.0} s per sync, for {seconds:0} s", members, delay, seconds);
@@ -179,6 +182,19 @@ internal sealed class Faults(Deployment deployment)
     {
         Begin($"Stall of the database's {(withReads ? "reads and " : "")}writes for {seconds:0} s", [.. deployment.Members]);
         return deployment.Database!.StallAsync(withReads, Seconds(seconds));
+    }
+
+    public Task StallSqliteAsync(double seconds)
+    {
+        Begin($"Another connection holds SQLite's write lock for {seconds:0} s", [.. deployment.Members]);
+        return deployment.Sqlite!.StallAsync(() => Seconds(seconds));
+    }
+
+    /// <summary>The member keeps running, but each of its statements hangs when it takes or releases a lock.</summary>
+    public Task CutFromSqliteAsync(int member, Task until)
+    {
+        Begin("Hanging access to SQLite", member);
+        return DelayCallsAsync(member, "fcntl", Hang, until, $"--trace-path={deployment.Sqlite!.LockFile}");
     }
 
     /// <summary>The fault ends with the timeout of the last transfer that names the account.</summary>
@@ -225,19 +241,21 @@ internal sealed class Faults(Deployment deployment)
 
     private async Task DelaySyncsAsync(int[] members, double delay, double seconds)
     {
-        var delaying = Task.WhenAll(members.Select(async member =>
-        {
-            using var tracer = Process.Start("strace", ["-fqq", "-o/dev/null", "--trace=fsync,fdatasync",
-                $"--inject=fsync,fdatasync:delay_enter={1000 * delay:0}ms", $"--attach={deployment[member].Id}"]);
-            await Seconds(seconds);
-            tracer.Kill();
-            await tracer.WaitForExitAsync();
-        }));
+        var delaying = Task.WhenAll(members.Select(member => DelayCallsAsync(member, "fsync,fdatasync", delay, Seconds(seconds))));
 
         // An idle log would not notice the disks, so new shards ask for their leases.
         while (await Task.WhenAny(delaying, Seconds(2)) != delaying)
             deployment[deployment.Replicas[0]].Command($"request entity:waiting{Guid.NewGuid():N}");
         await delaying;
+    }
+
+    private async Task DelayCallsAsync(int member, string calls, double delay, Task until, params string[] filters)
+    {
+        using var tracer = Process.Start("strace", ["-fqq", "-o/dev/null", $"--trace={calls}", .. filters,
+            $"--inject={calls}:delay_enter={1000 * delay:0}ms", $"--attach={deployment[member].Id}"]);
+        await until;
+        tracer.Kill();
+        await tracer.WaitForExitAsync();
     }
 
     private async Task CutAsync(List<(int From, int To)> links, bool resets, double seconds)

@@ -63,6 +63,12 @@ internal sealed class MemberProcess : IDisposable
 
     public bool IsReady => !Exit.IsCompleted && Recorded<View>().LastOrDefault() is { IsReady: true };
 
+    /// <summary>Whether <see cref="Signal.Stop"/> has reached all threads.</summary>
+    public bool IsPaused => AllThreads(status => status.Contains("State:\tT", StringComparison.Ordinal));
+
+    /// <summary>Whether strace has attached to all threads.</summary>
+    public bool IsTraced => AllThreads(status => !status.Contains("TracerPid:\t0\n", StringComparison.Ordinal));
+
     public IEnumerable<T> Recorded<T>() => _records.OfType<T>();
 
     /// <summary>Whether a socket listens on the member's address.</summary>
@@ -108,6 +114,19 @@ internal sealed class MemberProcess : IDisposable
 
     [DllImport("libc", EntryPoint = "kill")]
     private static extern int Kill(int process, Signal signal);
+
+    private bool AllThreads(Func<string, bool> hasStatus)
+    {
+        try
+        {
+            return Directory.EnumerateDirectories($"/proc/{Id}/task").All(thread => hasStatus(File.ReadAllText($"{thread}/status")));
+        }
+        catch (IOException)
+        {
+            // The process or a thread has exited.
+            return false;
+        }
+    }
 
     private double Read(string path)
     {

@@ -14,6 +14,9 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     /// <summary>Whether the usual figures of an outage are left out.</summary>
     public bool HasOwnFigures { get; init; }
 
+    /// <summary>The seconds between the start and the fault, so that the first rebalance of the shards is no part of the figures.</summary>
+    public double WarmUp { get; init; } = 10;
+
     /// <summary>Runs while the first processes start.</summary>
     public Func<Run, Task> ObserveStartAsync { get; init; } = _ => Task.CompletedTask;
 
@@ -78,8 +81,7 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         if (!run.HasPassed)
             return ([], false);
 
-        // The first rebalance of the shards is no part of the fault.
-        await Faults.Seconds(10);
+        await Faults.Seconds(WarmUp);
         for (var end = Record.Now + 60; !HasItsVoters(run.Deployment) && Record.Now < end;)
             await Faults.Seconds(1);
         if (layout.HasSeats && KeepsSessions)

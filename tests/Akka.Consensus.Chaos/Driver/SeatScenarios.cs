@@ -13,6 +13,7 @@ internal static class SeatScenarios
     // With the default takeover-wait, a needless takeover exceeds the StartLimit.
     private static readonly Layout Three = new() { Seats = 3, Backlog = 0 };
     private static readonly Layout Impatient = Three with { TakeoverWait = 20 };
+    private static readonly Layout OnSqlite = Three with { UsesSqlite = true, TakeoverWait = 15, HandOffTimeout = 15 };
 
     public static IEnumerable<Scenario> All =>
     [
@@ -31,6 +32,7 @@ internal static class SeatScenarios
         new("seats-paused-holder", Impatient with { Seats = 1 }, PauseHolderAsync),
         new("seats-restore", Impatient, (run, _) => RestoreAsync(run)),
         new("seats-copy", Impatient, (run, _) => CopyAsync(run)) { KeepsSessions = true },
+        new("seats-sqlite", OnSqlite, ReplaceSilentHoldersAsync) { HasOwnFigures = true, WarmUp = 0 },
     ];
 
     /// <summary>Runs three replicas on a copy of the database, in the network of production, and counts their packets.</summary>
@@ -120,24 +122,67 @@ internal static class SeatScenarios
         await run.UntilAsync(() => database.Number($"SELECT min{OfAcceptor}") > last + 10, "The successor has not trimmed.");
         resume.SetResult();
         await pause;
-        var (former, resumedAt) = (deployment[holder], Record.Now);
-        await run.UntilAsync(() => former.Exit.IsCompleted, "The former holder keeps running.");
-        run.Figures["until the holder exits, s"] = $"{former.ExitedAt - resumedAt:0.0}";
-        if (former.ExitCode != 1)
-            run.Report($"The former holder exited with the code {former.ExitCode}.");
-        if (former.Recorded<Counted>().Any(answer => answer.BegunAt > resumedAt))
-            run.Report("The former holder has answered a call after its pause.");
+        await UntilExitedAsync(run, [deployment[holder]], resumedAt: Record.Now);
 
         // Damage would show only when the journal is read again.
         await run.RecoverAsync();
         await new Rollouts(run).ReplaceAllAsync(Signal.Terminate);
     }
 
-    /// <returns>The seconds until a lock was granted and the singleton responded again.</returns>
-    private static async Task<double> UntilServedAsync(Run run, double since)
+    /// <summary>New processes take all seats from holders that still exist. Then those resume, and the database stalls.</summary>
+    /// <remarks>
+    /// One holder is paused. The other two only lose the database: they are a majority, and their keep-alives write no row. So nothing but
+    /// the end of their holds stops their actors before the successors start the same ones.
+    /// </remarks>
+    private static async Task ReplaceSilentHoldersAsync(Run run, int oldest)
     {
-        await run.UntilAsync(() => double.IsFinite(FirstServed(run.Deployment.Processes, since)), "Service does not return.");
-        var seconds = FirstServed(run.Deployment.Processes, since) - since;
+        var (deployment, faults, resume) = (run.Deployment, run.Faults, new TaskCompletionSource());
+        var holders = deployment.Members.Select(member => deployment[deployment.Remove(member)]).ToList();
+
+        // The oldest member usually leads. It must keep running, because the others cannot elect a leader without the database.
+        var paused = holders.Last(holder => holder.Index != oldest);
+        var cutOff = holders.FindAll(holder => holder != paused);
+        var silences = new List<Task>();
+        faults.MayCostSeats = true;
+
+        // A holder that is stopped while it has the write lock would block each takeover. So the driver has that lock meanwhile.
+        await deployment.Sqlite!.StallAsync(() =>
+        {
+            silences.Add(faults.PauseAsync(paused.Index, resume.Task));
+            silences.AddRange(cutOff.Select(holder => faults.CutFromSqliteAsync(holder.Index, resume.Task)));
+            return run.UntilAsync(() => paused.IsPaused && cutOff.TrueForAll(holder => holder.IsTraced), "The faults do not begin.");
+        });
+
+        var silentAt = Record.Now;
+        new Rollouts(run).Grow(to: holders.Count);
+        await UntilServedAsync(run, silentAt, deployment.Processes.Except(holders));
+        resume.SetResult();
+        await Task.WhenAll(silences);
+        await UntilExitedAsync(run, holders, resumedAt: Record.Now);
+        await faults.StallSqliteAsync(seconds: 5);
+        await run.RecoverAsync(StartLimit);
+    }
+
+    /// <summary>Processes that have resumed without their seats must exit, and must answer no further call.</summary>
+    private static async Task UntilExitedAsync(Run run, List<MemberProcess> holders, double resumedAt)
+    {
+        await run.UntilAsync(() => holders.TrueForAll(holder => holder.Exit.IsCompleted), "A former holder keeps running.");
+        run.Figures["until the holder exits, s"] = $"{holders.Max(holder => holder.ExitedAt) - resumedAt:0.0}";
+        foreach (var holder in holders)
+        {
+            if (holder.ExitCode != 1)
+                run.Report($"Member {holder.Index} has lost its seat, but exited with the code {holder.ExitCode}.");
+            if (holder.Recorded<Counted>().Any(answer => answer.BegunAt > resumedAt))
+                run.Report($"Member {holder.Index} has answered a call after it had lost its seat.");
+        }
+    }
+
+    /// <returns>The seconds until a lock was granted and the singleton responded again.</returns>
+    private static async Task<double> UntilServedAsync(Run run, double since, IEnumerable<MemberProcess>? callers = null)
+    {
+        callers ??= run.Deployment.Processes;
+        await run.UntilAsync(() => double.IsFinite(FirstServed(callers, since)), "Service does not return.");
+        var seconds = FirstServed(callers, since) - since;
         run.Figures["until service returns, s"] = $"{seconds:0.0}";
         return seconds;
     }
