@@ -206,7 +206,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     private bool IsWorthWaitingFor(Seat? reserved) => reserved is { IsDamaged: false } && reserved.Successor == process
         && (reserved.IsFree || reserved.IsStopping || reserved.ChallengedIn != 0);
 
-    /// <summary>The table that this process wants. Whatever its phase is, it frees the seats of holders that are gone (rule 1).</summary>
+    /// <summary>The table that this process wants. Until it has ended, it also frees abandoned seats (rule 1).</summary>
     private SeatTable Decide() => Phase switch
     {
         SeatPhase.Choosing => view.WithProgress(choice.Next(view.WithoutSilent(process))),
@@ -227,8 +227,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     private SeatTable Await(SeatTable table)
     {
         var seat = table.Seats[Seat!.Index];
+
+        // The read that shows the reservation may also show the damage. The next one ends the wait.
         if (seat.IsFree)
-            return choice.Take(table, seat);
+            return seat.IsDamaged ? table : choice.Take(table, seat);
 
         // A starting process has asked whether the successors run. Without an answer, it would reserve this seat for itself.
         if (table.AskedIn > seat.ReservedIn)

@@ -85,7 +85,7 @@ internal sealed class JournalExtension : IExtension
         var settings = SettingsOf(system);
         var directory = Path.GetFullPath(settings.DataDirectory);
         if (settings.InDatabase)
-            throw new JournalException("With akka.consensus.in-database, only Consensus.Get can open the journal. Call it first.");
+            throw new JournalException("With akka.consensus.in-database, only the node may start the plugin akka.consensus.journal.");
         if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
         {
             throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin. "

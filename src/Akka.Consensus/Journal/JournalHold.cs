@@ -25,9 +25,7 @@ internal sealed class JournalHold
     private readonly TaskCompletionSource<JournalException> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _until;
 
-    /// <summary>
-    /// Completes when another process has taken the journal, with the reason for the operator. This process must not vote any more.
-    /// </summary>
+    /// <summary>Completes when the hold has ended permanently, with the reason for the operator. This process must not vote.</summary>
     public Task<JournalException> Lost => _lost.Task;
 
     /// <summary>Whether this process may vote and answer requests.</summary>

@@ -174,6 +174,19 @@ public sealed class SeatHolderSpec
         Assert.Equal(SeatPhase.Waiting, _holder.Phase);
     }
 
+    [Fact]
+    public void A_reserved_seat_should_not_be_taken_if_it_is_damaged_before_the_reservation_is_read()
+    {
+        Change(WithVoter());
+        Poll(TimeSpan.FromSeconds(1));
+
+        Change(Table.With(Table.Seats[0].Released(new Farewell(IsDamaged: true)) with { Successor = 1, ReservedIn = Table.Next }));
+        Poll(TimeSpan.FromSeconds(2));
+
+        Assert.Contains("not available after all", _holder.Loss, StringComparison.Ordinal);
+        Assert.True(Table.Seats[0].IsFree);
+    }
+
     private static SeatTable WithVoter()
     {
         var voter = Seat.Create(index: 0, generation: 0, Other, row: 1).TakenBy(Other, 10 * Wait, row: 1);

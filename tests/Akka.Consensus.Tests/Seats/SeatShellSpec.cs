@@ -155,13 +155,27 @@ public sealed class SeatShellSpec : TestBed
         var voter = await StartAsync();
         var removed = await AddRemovedSeatAsync(voter);
         Insert(voter, removed.Prefix + RoleActor.PersistenceOf("default", Enum.Parse<Role>(roleWithRows)).Id, number: 1, [1]);
-        Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
 
-        var chosen = await Task.Run(() => Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+        var id = IdOf(await ChooseSeatAsync());
 
-        var id = new NodeId(chosen.GetString("akka.consensus.node-id"));
         ChosenSeat.Claim(id).Release();
         Assert.Equal((removed.Name, keepsId), (NodeName.Of(id), id == removed.Id));
+    }
+
+    [Fact]
+    public async Task A_name_that_is_changed_after_the_choice_of_the_seat_should_be_refused()
+    {
+        var chosen = await ChooseSeatAsync();
+
+        foreach (var name in (string[])["", "pod-0"])
+        {
+            var settings = ConsensusSettings.Create(ConfigurationFactory.ParseString($"akka.consensus.name = {Quoted(name)}")
+                .WithFallback(chosen).WithFallback(Consensus.DefaultConfig()));
+            var refusal = Assert.Throws<ConsensusConfigurationException>(settings.Setup.CheckVoter);
+            Assert.Contains("Remove akka.consensus.name", refusal.Message, StringComparison.Ordinal);
+        }
+
+        ChosenSeat.Claim(IdOf(chosen)).Release();
     }
 
     public override async Task DisposeAsync()
@@ -170,6 +184,8 @@ public sealed class SeatShellSpec : TestBed
         await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
         await base.DisposeAsync();
     }
+
+    private static NodeId IdOf(Config chosen) => new(chosen.GetString("akka.consensus.node-id"));
 
     private static Predicate<InsertRows> IsOf(string role) => insert => insert.Batch.Stream.EndsWith($"/{role}", StringComparison.Ordinal);
 
@@ -202,6 +218,13 @@ public sealed class SeatShellSpec : TestBed
         var events = replica.Keeper.Plugins.OpenEvents("other-process");
         events.Write(stream, (number, row));
         events.Thread.Close();
+    }
+
+    /// <summary>Chooses a seat without starting its node. The caller releases it.</summary>
+    private Task<Config> ChooseSeatAsync()
+    {
+        Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
+        return Task.Run(() => Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
     }
 
     private async Task<Replica> StartAsync(string settings = "")

@@ -97,7 +97,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Acti
 
     private void WarnOfBootstrap(Membership membership)
     {
-        if (_hasWarnedOfBootstrap || consensus.Setup.FindRisk(membership) is not { } risk)
+        if (_hasWarnedOfBootstrap || consensus.Setup.FindBootstrapRisk(membership) is not { } risk)
             return;
         _hasWarnedOfBootstrap = true;
         log.Warning("{0}", risk);

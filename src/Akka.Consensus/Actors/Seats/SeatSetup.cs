@@ -15,7 +15,7 @@ using static Akka.Consensus.SettingRanges;
 
 namespace Akka.Consensus.Actors.Seats;
 
-/// <summary>A node with <c>akka.consensus.in-database</c>. The rest of the library reaches this folder only through this class.</summary>
+/// <summary>A node with <c>akka.consensus.in-database</c>. The node's actors use its seat only through this class.</summary>
 /// <remarks>Its data directory may be read-only, and the seat's next holder does not have it. So nothing is marked there.</remarks>
 internal sealed class SeatSetup(Config config) : NodeSetup(config)
 {
@@ -66,6 +66,8 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
     {
         if (!ChosenSeat.IsOffered(Settings.NodeId))
             throw ChosenSeat.NotChosen();
+        if (NodeName.Of(Settings.NodeId) != Settings.Name)
+            throw SeatStart.HasOwnName();
     }
 
     /// <summary>Explains a missing seat, or lets the ActorSystem release the chosen one.</summary>
@@ -102,7 +104,7 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
 
     public override void StatusChanged() => Keeper?.WakeUp();
 
-    public override string? FindRisk(CommitProtocol protocol) => protocol != CommitProtocol.TwoPhase ? null
+    public override string? FindCommitRisk(CommitProtocol protocol) => protocol != CommitProtocol.TwoPhase ? null
         : "With seats, two-phase commit can block an entity after a crash, until another process takes the coordinator's seat. Use "
         + "CommitProtocol.PaxosCommit, which is the default.";
 

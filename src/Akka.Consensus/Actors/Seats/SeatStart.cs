@@ -20,7 +20,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
     private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.Seats.Times.TakeoverWait.TotalSeconds));
 
     /// <summary>Blocks until the id is known, usually for a second or two.</summary>
-    /// <param name="settings">The settings, without a name or an id.</param>
+    /// <param name="settings">The settings in <paramref name="config"/>.</param>
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
     /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
     /// <returns>The node's name, id and data directory.</returns>
@@ -31,11 +31,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
         if (ChosenSeat.IsOffered(settings.NodeId))
             return Config.Empty;
         if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
-        {
-            throw new ConsensusConfigurationException(
-                "akka.consensus.in-database gives each node its name and id. Remove akka.consensus.name and node-id.");
-        }
-
+            throw HasOwnName();
         var keeper = new SeatStart(settings, new SeatPlugins(config, setup, settings.Journal, settings.Group)).Run();
         ChosenSeat.Offer(keeper);
         var seat = keeper.Chosen.Result;
@@ -47,6 +43,9 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
             }
             """);
     }
+
+    public static ConsensusConfigurationException HasOwnName() =>
+        new("akka.consensus.in-database gives each node its name and id. Remove akka.consensus.name and node-id.");
 
     private KeeperThread Run()
     {

@@ -32,7 +32,7 @@ internal sealed class NamedSetup(Config config) : NodeSetup(config)
     public override void StartWithoutRole(ActorSystem system) => CheckVoter();
 
     /// <summary>With more nodes than voters, some of them can bootstrap a group while the members with the data are unreachable.</summary>
-    public override string? FindRisk(Membership membership)
+    public override string? FindBootstrapRisk(Membership membership)
     {
         var allowed = membership.Members.Select(m => NodeName.Of(m.Id)).Distinct().Where(MayBootstrap).ToList();
         if (!allowed.Contains(Settings.Name) || allowed.Count <= Voters)

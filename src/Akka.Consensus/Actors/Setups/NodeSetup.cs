@@ -142,10 +142,10 @@ internal abstract class NodeSetup(Config config)
     }
 
     /// <summary>A warning about settings with which these members could bootstrap a second group; null for none.</summary>
-    public virtual string? FindRisk(Membership membership) => null;
+    public virtual string? FindBootstrapRisk(Membership membership) => null;
 
     /// <summary>A warning about a commit protocol; null for none.</summary>
-    public virtual string? FindRisk(CommitProtocol protocol) => null;
+    public virtual string? FindCommitRisk(CommitProtocol protocol) => null;
 
     /// <summary>The number of voters that the settings ask for, if the group has that many now.</summary>
     public virtual int WantedVoters(int present) => present;

@@ -63,7 +63,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         if (!id.IsSound)
             throw new ArgumentException($"A transaction id must have 1 to {TransactionId.MaxLength} characters of valid UTF-16.",
                 nameof(options));
-        if (_consensus.Setup.FindRisk(options.Protocol) is { } risk)
+        if (_consensus.Setup.FindCommitRisk(options.Protocol) is { } risk)
             ParticipantProblems.Of(_system).Report(risk, degrades: false);
         return new AtomicTransaction(_system, this, id, options);
     }
