@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
-/// <summary>Seats in a faulty database, and groups that scale on them.</summary>
+/// <summary>Seats in a faulty database, without Paxos.</summary>
 public sealed class SeatsSpec() : SubjectSpec(new SeatsSubject(), seeds: 500)
 {
     public static TheoryData<string> Mutants => [.. new SeatsSubject().Mutants.Select(m => m.Name)];

@@ -8,6 +8,7 @@ using Akka.Consensus.Simulation.Log.Runs;
 using Akka.Consensus.Simulation.Members;
 using Akka.Consensus.Simulation.Registers;
 using Akka.Consensus.Simulation.Seats;
+using Akka.Consensus.Simulation.Seats.Joint;
 using Akka.Consensus.Simulation.Together;
 using Akka.Consensus.Simulation.Transactions;
 using Akka.Consensus.Simulation.Transactions.Requests;
@@ -57,7 +58,9 @@ internal static class CommandTree
         AddCampaign(new SubjectCommands(new DowningSubject(), output),
             "Runs the downing rule of an Akka cluster under crashes and dead links, in many seeds; fails on a violation");
         AddCampaign(new SubjectCommands(new SeatsSubject(), output),
-            "Takes and holds seats in a faulty database, and scales groups on them, in many seeds; fails on a violation");
+            "Takes and holds seats in a faulty database, without Paxos, in many seeds; fails on a violation");
+        AddCampaign(new SubjectCommands(new JointSeatsSubject(), output),
+            "Runs Paxos on seats in a faulty database, with locks, registers and transactions, in many seeds; fails on a violation");
         root.Add(OraclesCommand.Create(subjects, output));
         return root;
 

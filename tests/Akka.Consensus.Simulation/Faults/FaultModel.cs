@@ -7,6 +7,9 @@ internal class FaultModel(World world)
 {
     protected World World => world;
 
+    /// <summary>The nodes whose links may fail.</summary>
+    public virtual IReadOnlyList<Node> Nodes => world.Nodes;
+
     /// <summary>The nodes of which some may lose their state, and some may stay broken when the faults end.</summary>
     public virtual IReadOnlyList<Node> Voters => [];
 

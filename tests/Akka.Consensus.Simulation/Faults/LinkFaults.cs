@@ -7,7 +7,7 @@ internal sealed class LinkFaults(World world, FaultModel model, Prng random)
 {
     private const long Ms = Schedule.Millisecond;
 
-    private IReadOnlyList<Process> Nodes => world.Nodes;
+    private IReadOnlyList<Process> Nodes => model.Nodes;
 
     private IReadOnlyList<Process> Clients => [.. model.Clients];
 
@@ -32,9 +32,9 @@ internal sealed class LinkFaults(World world, FaultModel model, Prng random)
     /// <summary>Cuts one link, all links except a chain, all except those of one node, or a random set.</summary>
     public void CutPartially()
     {
-        var centre = random.Pick(Nodes).Number;
+        var centre = random.Below(Nodes.Count);
         var shape = random.Below(4);
-        var (first, second) = (random.Pick(Nodes).Number, random.Pick(Nodes).Number);
+        var (first, second) = (random.Below(Nodes.Count), random.Below(Nodes.Count));
         var links = new List<(Process, Process)>();
         for (var from = 0; from < Nodes.Count; from++)
         {

@@ -126,10 +126,10 @@ internal enum Excuse
     /// <summary>Downing: dead links stay, because the quorum needs a voter that has more of them than the other end.</summary>
     QuorumNeedsTheWorseEnd,
 
-    /// <summary>H1: the monotonic clock of one of the holders has stopped within the last takeover-wait.</summary>
+    /// <summary>H1, H8: the monotonic clock of one of the holders has stopped within the last takeover-wait.</summary>
     ClockHasStopped,
 
-    /// <summary>All rules of seats but H5: the database was restored, and the replicas have not all been stopped since.</summary>
+    /// <summary>All rules of seats but H5 and H8: the database was restored, and the replicas have not all been stopped since.</summary>
     DatabaseWasRestoredUnderHolders,
 }
 

@@ -115,6 +115,7 @@ internal static class OracleRules
         ["H5"] = "after a failed statement, a process writes nothing to a journal that lacks rows on which it has relied",
         ["H6"] = "only one id may ever bootstrap",
         ["H7"] = "a journal is discarded only if the group has removed its id, and no transaction can need it",
+        ["H8"] = "a hold ends before another process could take the seat, had it challenged the holder just after the holder's last read",
 
         // Limits
         ["B1"] = "nothing that an input can make grow exceeds its limit",

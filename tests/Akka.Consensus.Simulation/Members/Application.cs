@@ -10,7 +10,7 @@ internal abstract class Application(MembersCluster cluster, Node node) : IRole
 {
     private readonly Effects _own = new();
 
-    public Pace Pace => Pace.Busy;
+    public Pace Pace { get; init; } = Pace.Busy;
 
     protected MembersCluster Cluster => cluster;
 

@@ -44,6 +44,9 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     /// <summary>The last index that any replica has applied.</summary>
     public long Applied { get; private set; }
 
+    /// <summary>Whether nothing can leave a node's process. Another process may then have continued its journal.</summary>
+    public Func<Node, bool> IsFenced { get; set; } = _ => false;
+
     /// <summary>Whether a node has ever accepted a ballot.</summary>
     public bool HasVoted(NodeId node) => _ofOldGroup.Contains(node) || _votes.Keys.Any(vote => vote.Node == node);
 
@@ -120,16 +123,16 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
             return;
         switch (message)
         {
-            case VotingStatus { Membership.Configuration: var known } when to.Role == Role.Proposer:
+            case VotingStatus { Membership.Configuration: var known } when to.Role == Role.Proposer && !IsFenced(from.Node):
                 if (known < _announced.GetValueOrDefault(node))
                     world.Violate("R2", $"{node} is back in configuration {known}, which it knew to be sealed");
                 _announced[node] = known;
                 break;
             case Promise promise:
-                Judge(node, promise.Ballot, promise.Last, promise.Journal);
+                Judge(from.Node, promise.Ballot, promise.Last, promise.Journal);
                 break;
             case Accepted vote:
-                Judge(node, vote.Ballot, vote.UpTo, vote.Journal);
+                Judge(from.Node, vote.Ballot, vote.UpTo, vote.Journal);
                 _votes[(vote.Ballot, node)] = Math.Max(vote.UpTo.Value, _votes.GetValueOrDefault((vote.Ballot, node)));
                 Count(vote.Ballot);
                 break;
@@ -147,11 +150,12 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
             world.Violate("R1", $"{role.Name} applies {command} at {index}, where {_chosen[(int)index.Value - 1]} is chosen");
     }
 
-    private void Judge(NodeId node, Ballot ballot, LogIndex last, JournalMark journal)
+    private void Judge(Node voter, Ballot ballot, LogIndex last, JournalMark journal)
     {
+        var node = voter.Id;
         if (!_journals.TryAdd(node, journal.Incarnation) && _journals[node] != journal.Incarnation)
             world.Violate("amnesia", $"{node} votes in {ballot} with its second journal");
-        if (ballot.Configuration < _announced.GetValueOrDefault(node))
+        if (ballot.Configuration < _announced.GetValueOrDefault(node) && !IsFenced(voter))
             world.Violate("R2", $"{node} votes in {ballot}, and knows that configuration to be sealed");
         if (!_configurations.TryGetValue(ballot.Configuration, out var configuration))
             world.Violate("R3", $"{node} votes in {ballot} before the stop-sign is chosen");

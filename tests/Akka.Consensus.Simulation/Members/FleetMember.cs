@@ -19,8 +19,7 @@ internal sealed class FleetMember(MembersCluster cluster, Node node, Fleet fleet
     private readonly LockClient _client = new(new ClientId(node.Name), new ClientSecret((ulong)node.Number, (ulong)node.Incarnation + 1),
         Settings, new Backoff(Settings, cluster.World.Random.Next()), node.Incarnation * 1_000_000L);
 
-    private readonly DowningRule _rule = new(new ClusterMember(id, node.Id),
-        new DowningSettings(TimeToLive, 2 * TimeToLive) { HasSeats = cluster.Plan.Group.HasSeats });
+    private readonly DowningRule _rule = new(new ClusterMember(id, node.Id), new DowningSettings(TimeToLive, 2 * TimeToLive));
 
     private readonly HashSet<long> _held = [];
     private IReadOnlyList<HeldLock> _read = [];

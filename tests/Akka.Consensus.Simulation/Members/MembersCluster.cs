@@ -59,15 +59,18 @@ internal sealed class MembersCluster : Observer
 
     public Node NodeOf(NodeId id) => Group.Role(RoleAddress.Acceptor(id)).Node;
 
-    public RoleHost RoleOf(Node node, Role role) => Group.Role(new RoleAddress(role, node.Name));
+    public RoleHost RoleOf(Node node, Role role) =>
+        Group.Route is null ? Group.Role(new RoleAddress(role, node.Name)) : node.Roles.First(own => own.Address.Role == role);
 
     /// <summary>A node for a client to ask: mostly a member.</summary>
     public NodeId AnyNode() => World.Random.Percent(85) ? World.Random.Pick(Membership.Members).Id : World.Random.Pick(Nodes).Id;
 
     /// <summary>Adds a stopped node with an empty disk. Its links and its disk have faults for as long as the others do.</summary>
-    public Node AddNode(NodeId? id = null)
+    /// <param name="id">The node's id.</param>
+    /// <param name="process">The name of the process, if others may run the same id.</param>
+    public Node AddNode(NodeId? id = null, string? process = null)
     {
-        var node = World.AddNode(id?.Value ?? $"n{World.Nodes.Count + 1}");
+        var node = World.AddNode(process ?? id?.Value ?? $"n{World.Nodes.Count + 1}", id);
         if (World.Faults.IsOver)
             World.Conditions.Heal([node.Number]);
         AddRoles(node, Quorum.None);
@@ -156,6 +159,6 @@ internal sealed class MembersCluster : Observer
         Add(Role.CommitAcceptor, () => new AcceptorRole(id, commit));
         Add(Role.Coordinator, () => Cores.NewCoordinators(id, quorum, commit, World.Random.Next()));
 
-        void Add(Role role, Func<IRole> create) => Group.Add(node, new RoleAddress(role, node.Name), create);
+        void Add(Role role, Func<IRole> create) => Group.Add(node, new RoleAddress(role, id.Value), create);
     }
 }

@@ -15,6 +15,9 @@ internal sealed record Template(int Voters, ImmutableArray<string> BootstrapNode
     public int ExtraVoters { get; init; }
 
     public string Zone { get; init; } = "";
+
+    /// <summary>With seats, whether this node is the one that bootstraps the group.</summary>
+    public bool IsFounder { get; init; }
 }
 
 /// <summary>Runs nodes with names as a StatefulSet does. A pod that loses its volume, or is removed, comes back with a new id.</summary>

@@ -30,6 +30,8 @@ internal sealed class Observations
 /// <summary>Acquires one lock repeatedly, and reads. Checks that there is one holder, that tokens increase, and M5.</summary>
 internal sealed class LockUser(MembersCluster cluster, Node node, Observations seen) : Application(cluster, node)
 {
+    private const int UsualReleasePercent = 60;
+
     private static readonly ClientSettings Settings = new() { SessionTimeToLive = TimeSpan.FromSeconds(3), ClockDrift = 0.07 };
 
     private readonly LockClient _core = new(new ClientId(node.Name), new ClientSecret((ulong)node.Number, (ulong)node.Incarnation),
@@ -40,6 +42,9 @@ internal sealed class LockUser(MembersCluster cluster, Node node, Observations s
     private long? _operation;
     private bool _holds;
 
+    /// <summary>The chance that a holder releases the lock at a tick, until the faults end. A low one makes the lock a lease.</summary>
+    public int ReleasePercent { get; init; } = UsualReleasePercent;
+
     private bool Holds => _holds && Node.Incarnation == _incarnation && Node.Now < _core.Deadline;
 
     protected override void Act(TimeSpan now, Effects effects)
@@ -49,7 +54,7 @@ internal sealed class LockUser(MembersCluster cluster, Node node, Observations s
             _operation = ++Number;
             _core.Acquire(now, Number, new Acquire("a", Waits: true), new AcquireTerms { Timeout = TimeSpan.FromSeconds(2) }, effects);
         }
-        else if (_holds && Random.Percent(60))
+        else if (_holds && Random.Percent(World.Faults.IsOver ? UsualReleasePercent : ReleasePercent))
         {
             (_holds, _operation) = (false, null);
             _core.Release(now, operation, note: null, effects);

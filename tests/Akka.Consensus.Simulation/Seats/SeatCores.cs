@@ -13,6 +13,8 @@ internal enum SeatFlaw
     RowsNotConfirmed,
     ChallengeIgnored,
     DriftIgnored,
+    HoldTimedFromTheAnswer,
+    SendsWithoutAHold,
     SnapshotsNumberedByTheClock,
     SnapshotsNotConfirmed,
     HoldsWhileReleasing,
@@ -24,10 +26,14 @@ internal enum SeatFlaw
     TableNotTrimmed,
 }
 
-/// <summary>The cores of a <see cref="SeatsRun"/>, possibly with a flaw.</summary>
+/// <summary>The cores and the shell of a <see cref="SeatProcess"/>, possibly with a flaw.</summary>
 internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
 {
     public bool Releases => flaw != SeatFlaw.NeverReleases;
+
+    public bool SendsWithoutAHold => flaw == SeatFlaw.SendsWithoutAHold;
+
+    public bool TimesFromTheAnswer => flaw == SeatFlaw.HoldTimedFromTheAnswer;
 
     public bool Sends(Statement statement) => flaw != SeatFlaw.TableNotTrimmed || statement is not DeleteRows { Stream: SeatTable.Stream };
 

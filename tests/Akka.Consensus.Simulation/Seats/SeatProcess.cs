@@ -1,36 +1,46 @@
+using System.Collections.Immutable;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Seats;
 
-/// <summary>A replica of the application: the shell around a <see cref="SeatHolder"/>, and a node that writes rows and snapshots.</summary>
-internal sealed class SeatProcess
+/// <summary>
+/// A replica of the application. It runs the product's <see cref="SeatKeeper"/>, and supplies what the product's shell does: the database,
+/// the clock and random numbers. A subclass supplies the node.
+/// </summary>
+internal abstract class SeatProcess
 {
-    public const string LogStream = "log";
-    public const string TransactionStream = "commit";
+    /// <summary>The stream that has the snapshots.</summary>
+    public const string SnapshotStream = nameof(Core.Role.Learner);
 
-    private const int ReleaseAttempts = 5;
+    private const long LongestShutdown = 2 * Schedule.Second;
 
-    private readonly SeatsRun _run;
+    private readonly SeatKeeper _keeper;
     private readonly Clock _clock;
-    private readonly DatabaseJournal _journal;
     private readonly Dictionary<string, long> _last = [];
-    private Farewell? _farewell;
+    private readonly HashSet<long> _proofs = [];
+    private readonly HashSet<long> _exited = [];
+    private Action? _endPause;
+    private bool _isWoken;
+    private bool _isKeeping = true;
     private long _pausedUntil;
     private long _clockStoppedFor;
+    private long _snapshots;
 
-    public SeatProcess(SeatsRun run, string name, IReadOnlySet<long> exited)
+    protected SeatProcess(ReplicaSet replicas, string name)
     {
-        (_run, Name, Id) = (run, name, (long)run.World.Random.Next() | 1);
+        (Replicas, Name, Id) = (replicas, name, (long)replicas.World.Random.Next() | 1);
         _clock = new Clock(Random.Between(0, 1000 * Schedule.Second), Random.Pick([-1, 1]) * World.Plan.Drift);
-        Holder = run.Cores.NewHolder(Id, run.Settings);
-        Holder.View.Exited = exited;
-        _journal = run.Cores.NewJournal(Holder, () => World.Schedule.Now);
-        World.Trace.Note(Name, "starts");
-        Run(Poll());
-        Run(WriteRows());
-        Run(SaveSnapshots());
+        Holder = replicas.Cores.NewHolder(Id, replicas.Settings);
+        (_keeper, Journal) = (new SeatKeeper(Holder), replicas.Cores.NewJournal(Holder, () => World.Schedule.Now));
     }
+
+    /// <inheritdoc cref="SeatSettings.TransactionStreams"/>
+    public static ImmutableArray<string> TransactionStreams { get; } = [nameof(Core.Role.Coordinator), nameof(Core.Role.CommitAcceptor)];
+
+    public ReplicaSet Replicas { get; }
+
+    public World World => Replicas.World;
 
     public string Name { get; }
 
@@ -42,16 +52,28 @@ internal sealed class SeatProcess
 
     public bool IsPaused => World.Schedule.Now < _pausedUntil;
 
+    /// <summary>Whether the orchestrator no longer counts it. The process may not know that yet.</summary>
+    public bool IsDismissed { get; private set; }
+
     /// <summary>Since when it is shutting down, in real time; null if it is not.</summary>
     public long? StoppingSince { get; private set; }
 
+    /// <summary>Whether its node has failed, and is about to stop.</summary>
+    public bool HasFailed { get; private set; }
+
+    /// <summary>Whether its node has stopped, so that only the release remains.</summary>
+    public bool IsLeaving { get; private set; }
+
     /// <summary>Whether its node has read the journal.</summary>
-    public bool HasRecovered { get; private set; }
+    public abstract bool HasRecovered { get; }
 
     public bool HasHold => IsUp && Now < Holder.HeldUntil;
 
+    /// <summary>When its present hold will end, in real time, unless its clock stops.</summary>
+    public long HoldEndsAt => World.Schedule.Now + _clock.Real((long)(Holder.HeldUntil - Now).TotalMicroseconds);
+
     /// <summary>Whether its node takes part in the group.</summary>
-    public bool IsActive => HasHold && HasRecovered && !IsPaused && _farewell is null;
+    public bool IsActive => HasHold && HasRecovered && !IsPaused && !IsLeaving;
 
     /// <summary>When its clock has last resumed, or will, in real time; null if the clock has never stopped.</summary>
     public long? ClockResumesAt { get; private set; }
@@ -59,20 +81,37 @@ internal sealed class SeatProcess
     /// <summary>When it has last learned of a failed statement, in real time.</summary>
     public long FailedAt { get; private set; }
 
-    private World World => _run.World;
+    /// <summary>Called once, when the next statement has left for the database.</summary>
+    public Action? OnNextStatement { get; set; }
 
-    private Prng Random => World.Random;
+    /// <summary>The time on its monotonic clock.</summary>
+    public TimeSpan Now => _clock.At(Math.Max(World.Schedule.Now, ClockResumesAt ?? 0) - _clockStoppedFor);
 
-    private TimeSpan Now => _clock.At(Math.Max(World.Schedule.Now, ClockResumesAt ?? 0) - _clockStoppedFor);
+    /// <inheritdoc cref="SeatKeeper.Farewell"/>
+    public Farewell Farewell { get => _keeper.Farewell; set => _keeper.Farewell = value; }
+
+    protected Prng Random => World.Random;
+
+    private DatabaseJournal Journal { get; }
 
     /// <summary>The last row of a stream that its node has read or written.</summary>
     public long LastOf(string stream) => _last.GetValueOrDefault(stream);
 
+    /// <param name="proofs">The processes whose exit is proven on this host.</param>
+    public virtual void Start(IEnumerable<long> proofs)
+    {
+        World.Trace.Note(Name, "starts");
+        _proofs.UnionWith(proofs);
+        Run(Keep(), mayWakeUp: true);
+    }
+
     public void Exit(string how)
     {
-        if (IsUp)
-            World.Trace.Note(Name, how);
+        if (!IsUp)
+            return;
+        World.Trace.Note(Name, how);
         IsUp = false;
+        StopNode();
     }
 
     /// <summary>A suspended virtual machine may stop the monotonic clock too.</summary>
@@ -83,153 +122,213 @@ internal sealed class SeatProcess
         _pausedUntil = World.Schedule.Now + length;
         if (stopsClock)
             (ClockResumesAt, _clockStoppedFor) = (_pausedUntil, _clockStoppedFor + length);
+        PauseNode(length);
     }
 
-    /// <summary>Begins a graceful stop. The group says when the seat may be released.</summary>
-    public void Stop() => StoppingSince ??= World.Schedule.Now;
-
-    /// <summary>Releases the seat after the present step. It does not wait for the writes, so the core must disregard them.</summary>
-    public void Leave(Farewell farewell) => _farewell ??= farewell;
-
-    private static Pause Wait(long microseconds) => new(TimeSpan.FromMicroseconds(microseconds));
-
-    private IEnumerable<Statement> Poll()
+    /// <summary>Begins a graceful stop. The node decides when the seat is released.</summary>
+    /// <param name="after">How long the signal takes to arrive.</param>
+    public void Stop(long after = 0)
     {
-        while (_farewell is null)
+        IsDismissed = true;
+        After(after, () =>
         {
-            foreach (var statement in Holder.Step())
-                yield return statement;
-            if (Holder.Phase == SeatPhase.Ended)
-                break;
-            _ = Holder.DescribeWait();
-            yield return new Pause(Holder.Interval);
-        }
-
-        _run.Checker.Ends(this);
-        var outcome = new Outcome();
-        for (var attempt = 0; _run.Cores.Releases && attempt < ReleaseAttempts && (attempt == 0 || outcome.HasFailed); attempt++)
-        {
-            foreach (var statement in Holder.Release(_farewell ?? default, outcome))
-                yield return statement;
-        }
-
-        Exit($"exits. {Holder.Loss}");
+            if (StoppingSince is not null)
+                return;
+            World.Trace.Note(Name, "is stopping");
+            StoppingSince = World.Schedule.Now;
+            WakeUp();
+            BeginShutdown();
+        });
     }
 
-    private IEnumerable<Statement> WriteRows()
+    /// <summary>The node cannot continue. Its roles run a moment longer, until the ActorSystem has terminated.</summary>
+    public void Fail()
     {
-        while (_farewell is null && Holder.Phase != SeatPhase.Ended)
-        {
-            yield return Wait(Random.Between(1, HasRecovered ? _run.WriteInterval : Schedule.Second / 2));
-            foreach (var statement in HasRecovered ? Write() : Holder.MayOpenJournal ? Recover() : [])
-                yield return statement;
-        }
+        if (!HasFailed)
+            After(Random.Between(1, LongestShutdown), Leave);
+        HasFailed = true;
     }
 
-    private IEnumerable<Statement> Recover()
+    /// <summary>Stops the node, and releases the seat after the keeper's present step. Writes that are under way continue.</summary>
+    public void Leave()
     {
-        var (seat, read) = (Holder.Seat!, new ReadJournal());
-        yield return read;
-        if (Holder.Rows.HasFailed(read, new Outcome()))
-            yield break;
-        while (Holder.Phase == SeatPhase.Waiting)
-            yield return Wait(Schedule.Second / 2);
-        if (Holder.Phase != SeatPhase.Held)
-            yield break;
-        if (_run.Group.IsDamaged(seat.Id))
-        {
-            Leave(new Farewell(IsDamaged: true));
-            yield break;
-        }
-
-        foreach (var stream in new[] { seat.Prefix + LogStream, seat.Prefix + TransactionStream })
-        {
-            _last[stream] = Math.Max(seat.RowBase, read.Content[stream].Highest);
-            if (_last[stream] > seat.RowBase)
-                Holder.Rows.Count(stream, _last[stream]);
-        }
-
-        _run.Checker.Recovered(this, read.Content);
-        HasRecovered = true;
+        if (IsLeaving)
+            return;
+        IsLeaving = true;
+        StopNode();
+        _keeper.Stop();
+        WakeUp();
+        if (!_isKeeping)
+            Run(Release());
+        After((long)SeatKeeper.ReleaseTime.TotalMicroseconds, () => Exit("exits without a confirmed release"));
     }
 
-    private IEnumerable<Statement> Write()
+    /// <summary>Ends the keeper's present or next pause.</summary>
+    public void WakeUp()
     {
-        // A node that has handed over its transactions accepts no further ones.
-        var hasTransaction = Random.Chance(_run.TransactionRate) && StoppingSince is null;
-        string[] streams = hasTransaction ? [LogStream, TransactionStream] : [LogStream];
-        var (batches, outcome) = (Array.ConvertAll(streams, stream => NextBatch(Holder.Seat!.Prefix + stream)), new Outcome());
-        foreach (var statement in _journal.Write(batches, outcome))
+        _isWoken = true;
+        if (_endPause is { } end)
+            After(1, end);
+    }
+
+    /// <summary>Does something in this process: after a delay and after any pause, unless the process exits first.</summary>
+    public void After(long delay, Action action) => World.Schedule.After(delay, () => Do(action));
+
+    /// <summary>Runs a procedure beside the others, as a thread of the product does.</summary>
+    public void Run(IEnumerable<Statement> procedure) => Run(procedure, mayWakeUp: false);
+
+    /// <summary>The node has read a stream.</summary>
+    public void Recovered(string stream, DatabaseContent read)
+    {
+        _last[stream] = Math.Max(Holder.Seat!.RowBase, read[stream].Highest);
+        Holder.Rows.Count(stream, read[stream].Highest);
+    }
+
+    /// <summary>Writes rows through the product's journal, and has them checked if they count.</summary>
+    public IEnumerable<Statement> Write(IReadOnlyList<RowBatch> batches, Outcome outcome)
+    {
+        foreach (var statement in Journal.Write(batches, outcome))
             yield return statement;
         if (outcome.HasFailed)
         {
             if (Holder.Phase == SeatPhase.Held)
                 World.Probes.Hit(SeatsProbe.LateInsertTookTheRowsOfASuccessor);
-            HasRecovered = false;
             yield break;
         }
 
         foreach (var batch in batches)
         {
             _last[batch.Stream] = batch.Last;
-            _run.Checker.Counted(this, batch);
-        }
-
-        if (!Random.Percent(30))
-            yield break;
-        var trim = new DeleteRows(batches[0].Stream, upTo: batches[0].Last - 1);
-        yield return trim;
-        Holder.Rows.HasFailed(trim, outcome);
-    }
-
-    private RowBatch NextBatch(string stream) => new(stream, _last[stream] + 1,
-        [.. Enumerable.Range(0, (int)Random.Between(1, 3)).Select(_ => BitConverter.GetBytes(Random.Next()))]);
-
-    private IEnumerable<Statement> SaveSnapshots()
-    {
-        for (var count = 1; _farewell is null && Holder.Phase != SeatPhase.Ended; count++)
-        {
-            yield return Wait(Random.Between(1, 4 * _run.WriteInterval));
-            if (!HasRecovered)
-                continue;
-
-            // The content says how new a snapshot is, whichever number it gets.
-            var (seat, outcome) = (Holder.Seat!, new Outcome());
-            var age = (seat.TakenIn << 32) + count;
-            foreach (var statement in _journal.Save(seat.Prefix + LogStream, BitConverter.GetBytes(age), outcome))
-                yield return statement;
-            if (!outcome.HasFailed)
-                _run.Checker.Saved(this, age);
+            Replicas.Checker.Counted(this, batch);
         }
     }
 
-    private void Run(IEnumerable<Statement> procedure)
+    /// <summary>Saves a snapshot through the product's journal. Its age precedes it, so the checker can tell which is newer.</summary>
+    public IEnumerable<Statement> Save(byte[] snapshot, Outcome outcome)
     {
-        var steps = procedure.GetEnumerator();
-        World.Schedule.After(1, () => Resume(steps, answered: null));
+        var age = (Holder.Seat!.TakenIn << 32) + ++_snapshots;
+        foreach (var statement in Journal.Save(Holder.Seat.Prefix + SnapshotStream, [.. BitConverter.GetBytes(age), .. snapshot], outcome))
+            yield return statement;
+        if (!outcome.HasFailed)
+            Replicas.Checker.Saved(this, age);
     }
 
-    private void Resume(IEnumerator<Statement> steps, Statement? answered)
-    {
-        if (!IsUp)
-            return;
-        if (IsPaused)
-        {
-            World.Schedule.At(_pausedUntil, () => Resume(steps, answered));
-            return;
-        }
+    public override string ToString() => $"{Name} {Holder.Phase} {Holder.Seat?.Name}";
 
-        answered?.AnsweredAt = Now;
+    protected abstract NodeStatus ReadStatus();
+
+    /// <inheritdoc cref="NotifyNode"/>
+    protected virtual void Stepped() => _ = Holder.DescribeWait();
+
+    protected virtual void BeginShutdown()
+    {
+    }
+
+    protected virtual void PauseNode(long length)
+    {
+    }
+
+    protected virtual void StopNode()
+    {
+    }
+
+    /// <summary>After a loss, the keeper waits until the node has stopped.</summary>
+    private IEnumerable<Statement> Keep()
+    {
+        foreach (var statement in _keeper.Keep())
+            yield return statement;
+        _isKeeping = false;
+        if (IsLeaving)
+            Run(Release());
+    }
+
+    private IEnumerable<Statement> Release()
+    {
+        Replicas.Checker.Ends(this);
+        foreach (var statement in Replicas.Cores.Releases ? _keeper.Release(new Outcome()) : [])
+            yield return statement;
+        Exit($"exits. {Holder.Loss}");
+    }
+
+    private void Do(Action action)
+    {
+        if (IsUp && IsPaused)
+            World.Schedule.At(_pausedUntil, () => Do(action));
+        else if (IsUp)
+            action();
+    }
+
+    private void Run(IEnumerable<Statement> procedure, bool mayWakeUp)
+    {
+        var run = new ProcedureRun(procedure);
+        After(1, () => Resume(run, answered: null, mayWakeUp));
+    }
+
+    private void Resume(ProcedureRun run, Statement? answered, bool mayWakeUp)
+    {
         if (answered?.Failure is not null)
             FailedAt = World.Schedule.Now;
-        var next = steps.MoveNext() ? steps.Current : null;
-        _run.Checker.Stepped(this, next);
-        next?.SentAt = Now;
-        if (next is Pause pause)
-            World.Schedule.After(_clock.Real((long)pause.Length.TotalMicroseconds), () => Resume(steps, next));
-        else if (next is not null && _run.Cores.Sends(next))
-            _run.Database.Send(Name, next, () => Resume(steps, next));
-        else if (next is not null)
-            Resume(steps, next);
+        if (Replicas.Cores.TimesFromTheAnswer)
+            answered?.SentAt = Now;
+        var next = run.Resume(Now);
+        Replicas.Checker.Stepped(this, next);
+        if (Holder.Loss is not null)
+            Fail();
+        if (next is null)
+            run.Dispose();
+        else
+            Execute(next, () => Resume(run, next, mayWakeUp), mayWakeUp);
+    }
+
+    private void Execute(Statement statement, Action resume, bool mayWakeUp)
+    {
+        switch (statement)
+        {
+            case Pause pause:
+                Sleep(pause, resume, mayWakeUp);
+                return;
+            case ReadNode node:
+                node.Status = ReadStatus();
+                break;
+            case NotifyNode:
+                Stepped();
+                break;
+            case FindExited search:
+                _exited.UnionWith(search.Processes.Where(_proofs.Contains));
+                search.Exited = _exited;
+                break;
+            case DeleteProofs delete:
+                _proofs.IntersectWith(delete.Holders);
+                break;
+            case not LocalStatement when Replicas.Cores.Sends(statement):
+                Replicas.Database.Send(Name, statement, () => Do(resume));
+                (var sent, OnNextStatement) = (OnNextStatement, null);
+                sent?.Invoke();
+                return;
+        }
+
+        resume();
+    }
+
+    private void Sleep(Pause pause, Action resume, bool mayWakeUp)
+    {
+        var length = _clock.Real((long)pause.Length.TotalMicroseconds);
+        if (pause.IsRandom)
+            length = Random.Between(1, length);
+        if (!mayWakeUp)
+        {
+            After(length, resume);
+            return;
+        }
+
+        var hasEnded = false;
+        _endPause = () =>
+        {
+            if (hasEnded)
+                return;
+            (hasEnded, _isWoken, _endPause) = (true, false, null);
+            resume();
+        };
+        After(_isWoken ? 1 : length, _endPause);
     }
 }

@@ -19,9 +19,9 @@ internal sealed record GroupHistory
 
 /// <summary>
 /// Gives the holders of seats what their nodes would report. It changes the members while most voters run, with the product's policy but
-/// without Paxos, which <see cref="SeatedGroupRun"/> has.
+/// without Paxos, which <see cref="Joint.JointRun"/> has.
 /// </summary>
-internal sealed class SeatedNodes(SeatsRun run)
+internal sealed class SeatedNodes(ReplicaSet replicas)
 {
     public const int Voters = 3;
 
@@ -38,13 +38,13 @@ internal sealed class SeatedNodes(SeatsRun run)
 
     public void Tick()
     {
-        var active = run.Processes.FindAll(process => process.IsActive);
+        var active = replicas.Processes.FindAll(process => process.IsActive);
         var leader = HasQuorum ? active.Find(process => Membership.IsVoter(IdOf(process))) : null;
         var next = leader is not null ? Step(IdOf(leader), active) : Membership.IsKnown ? null : Found(active);
         if (next is not null)
         {
             History = History with { Membership = next with { Revision = Membership.Revision + 1 } };
-            run.World.Trace.Note("group", $"{Membership}");
+            replicas.World.Trace.Note("group", $"{Membership}");
         }
 
         if (leader is not null || next is not null)
@@ -53,20 +53,20 @@ internal sealed class SeatedNodes(SeatsRun run)
             History = History with { Known = History.Known.SetItems(informed.Select(id => KeyValuePair.Create(id, Membership))) };
         }
 
-        foreach (var process in run.Processes.Where(process => !process.IsPaused))
+        foreach (var process in replicas.Processes.Cast<StandInProcess>().Where(process => !process.IsPaused))
             Report(process, leader, mayChange: next is not null || Membership.IsChanging);
     }
 
     /// <summary>Damages the journal of a stopped member, unless the group could not recover from that.</summary>
     public void Damage()
     {
-        var stopped = Membership.Members.Where(m => !run.Processes.Exists(process => process.Holder.Seat?.Id == m.Id)).ToList();
+        var stopped = Membership.Members.Where(m => !replicas.Processes.Exists(process => process.Holder.Seat?.Id == m.Id)).ToList();
         var isTolerated = Membership is { Voters.Length: Voters, IsChanging: false } && !Membership.Voters.Any(IsDamaged);
         if (!isTolerated || stopped.Count == 0)
             return;
-        var id = run.World.Random.Pick(stopped).Id;
+        var id = replicas.World.Random.Pick(stopped).Id;
         History = History with { Damaged = History.Damaged.Add(id) };
-        run.World.Faults.Note(Fault.FlippedBit, id.Value, "has a damaged journal");
+        replicas.World.Faults.Note(Fault.FlippedBit, id.Value, "has a damaged journal");
     }
 
     private static NodeId IdOf(SeatProcess process) => process.Holder.Seat!.Id;
@@ -76,7 +76,7 @@ internal sealed class SeatedNodes(SeatsRun run)
     private static Membership? Found(List<SeatProcess> active) =>
         active.Find(process => process.Holder.IsFounder) is { } founder ? Membership.First(round: 1, [Learner(IdOf(founder))]) : null;
 
-    private SeatProcess? ActiveOn(NodeId id) => run.Processes.Find(process => process.IsActive && IdOf(process) == id);
+    private SeatProcess? ActiveOn(NodeId id) => replicas.Processes.Find(process => process.IsActive && IdOf(process) == id);
 
     private bool IsMajorityActive(ImmutableArray<NodeId> voters) => 2 * voters.Count(id => ActiveOn(id) is not null) > voters.Length;
 
@@ -95,7 +95,7 @@ internal sealed class SeatedNodes(SeatsRun run)
 
         // The autopilot removes stopped learners, and an operator may remove any.
         var removed = learners.FindAll(learner =>
-            run.World.Faults.IsOver ? IsDamaged(learner.Id) : run.World.Random.Percent(learner.IsAvailable ? 1 : 5));
+            replicas.World.Faults.IsOver ? IsDamaged(learner.Id) : replicas.World.Random.Percent(learner.IsAvailable ? 1 : 5));
         return removed.Count > 0 ? present.Retire(removed.ConvertAll(learner => learner.Id)) : null;
     }
 
@@ -106,16 +106,16 @@ internal sealed class SeatedNodes(SeatsRun run)
         _ => Availability.Stopping,
     });
 
-    private void Report(SeatProcess process, SeatProcess? leader, bool mayChange)
+    private void Report(StandInProcess process, SeatProcess? leader, bool mayChange)
     {
         var known = process.HasRecovered ? History.Known.GetValueOrDefault(IdOf(process), Membership.Unknown) : Membership.Unknown;
-        process.Holder.Node = new NodeStatus(process.Name, known)
+        process.Report(new NodeStatus(process.Name, known)
         {
             Leads = process == leader,
             LacksQuorum = process.HasRecovered && leader is null,
             IsStopping = process.StoppingSince is not null,
-        };
-        var stopping = run.World.Schedule.Now - process.StoppingSince;
+        });
+        var stopping = replicas.World.Schedule.Now - process.StoppingSince;
         if (known.IsKnown && known.Retired.Contains(IdOf(process)))
             process.Leave(new Farewell(IsHandedOver: true, IsRemoved: true));
         else if (stopping >= (process.IsActive && mayChange ? LongestHandOver : Gather))

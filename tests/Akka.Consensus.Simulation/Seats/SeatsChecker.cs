@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Simulation.Kit;
 
@@ -21,7 +22,9 @@ internal sealed record SeatHistory
 }
 
 /// <summary>Checks the rules of seats against the database, which the processes see only in part.</summary>
-internal sealed class SeatsChecker(SeatsRun run)
+/// <param name="replicas">The processes and their database.</param>
+/// <param name="membership">The group's latest membership.</param>
+internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> membership)
 {
     public const string OneHolder = "H1";
     public const string Original = "H2";
@@ -30,6 +33,7 @@ internal sealed class SeatsChecker(SeatsRun run)
     public const string NoGap = "H5";
     public const string OneFounder = "H6";
     public const string Kept = "H7";
+    public const string EndsInTime = "H8";
 
     // The content at the moment when a process lost its seat, or released it.
     private readonly Dictionary<long, DatabaseContent> _fences = [];
@@ -41,7 +45,7 @@ internal sealed class SeatsChecker(SeatsRun run)
 
     public SeatTable Table => History.Tables[^1];
 
-    private World World => run.World;
+    private World World => replicas.World;
 
     public void Changed(Statement statement, DatabaseContent before)
     {
@@ -56,7 +60,7 @@ internal sealed class SeatsChecker(SeatsRun run)
         else if (statement is StoreSnapshot or DeleteOlderSnapshots)
         {
             foreach (var seat in Table.Seats)
-                CheckSnapshot(seat, run.Database.Content);
+                CheckSnapshot(seat, replicas.Database.Content);
         }
     }
 
@@ -77,7 +81,7 @@ internal sealed class SeatsChecker(SeatsRun run)
         }
 
         if (next is InsertRows { Batch.Stream: not SeatTable.Stream and var stream } && process.FailedAt > RestoredAt
-            && process.LastOf(stream) > Math.Max(holder.Seat!.RowBase, run.Database.Content[stream].Highest))
+            && process.LastOf(stream) > Math.Max(holder.Seat!.RowBase, replicas.Database.Content[stream].Highest))
             World.Violate(NoGap, $"{process.Name} writes to {stream} after a failure, although row {process.LastOf(stream)} is missing");
     }
 
@@ -88,11 +92,9 @@ internal sealed class SeatsChecker(SeatsRun run)
         // A process that has lost its seat again may read before its successor writes. Nothing that it does counts.
         if (_fences.ContainsKey(process.Id))
             return;
-        foreach (var stream in new[] { seat.Prefix + SeatProcess.LogStream, seat.Prefix + SeatProcess.TransactionStream })
-        {
-            if (History.Rows.TryGetValue((seat.Id, stream), out var batch) && !read[stream].Includes(batch))
-                Violate(ReadsAll, $"{process.Name} has not read row {batch.Last} of {stream}, which counts");
-        }
+        var counted = History.Rows.Where(last => last.Key.Id == seat.Id).Select(last => last.Value);
+        if (counted.Where(batch => !read[batch.Stream].Includes(batch)).MinBy(batch => batch.Stream, StringComparer.Ordinal) is { } missed)
+            Violate(ReadsAll, $"{process.Name} has not read row {missed.Last} of {missed.Stream}, which counts");
 
         CheckSnapshot(seat, read);
     }
@@ -123,7 +125,7 @@ internal sealed class SeatsChecker(SeatsRun run)
     }
 
     private static long AgeOf(Seat seat, DatabaseContent content) =>
-        content[seat.Prefix + SeatProcess.LogStream].LatestSnapshot is { } latest ? BitConverter.ToInt64(latest) : 0;
+        content[seat.Prefix + SeatProcess.SnapshotStream].LatestSnapshot is { } latest ? BitConverter.ToInt64(latest) : 0;
 
     private void CheckSnapshot(Seat seat, DatabaseContent content)
     {
@@ -133,14 +135,20 @@ internal sealed class SeatsChecker(SeatsRun run)
 
     private void CheckHold(SeatProcess process)
     {
-        foreach (var other in run.Processes.Where(other => other != process && other.Holder.Seat?.Index == process.Holder.Seat!.Index))
+        foreach (var other in replicas.Processes)
         {
-            if (other.HasHold && !World.IsExcused(Excuse.ClockHasStopped, MayBeBehind(other) || MayBeBehind(process)))
+            var isRival = other != process && other.Holder.Seat?.Index == process.Holder.Seat!.Index && other.HasHold;
+            if (isRival && !World.IsExcused(Excuse.ClockHasStopped, MayBeBehind(other) || MayBeBehind(process)))
                 Violate(OneHolder, $"{process.Name} and {other.Name} both hold {process.Holder.Seat!.Name}");
         }
 
+        // A challenge could have been written just after the last read, and be timed by the fastest clock.
+        var earliestTake = replicas.Database.TableReadAt(process.Name) + replicas.Plan.Wait * 1_000_000 / (1_000_000 + World.Plan.Drift);
+        if (process.HoldEndsAt - earliestTake is > 0 and var excess && !World.IsExcused(Excuse.ClockHasStopped, MayBeBehind(process)))
+            World.Violate(EndsInTime, $"the hold of {process.Name} ends {excess} µs after another process could take its seat");
+
         // A hold from before the stop has run out after that time.
-        bool MayBeBehind(SeatProcess holder) => World.Schedule.Now < holder.ClockResumesAt + run.Wait;
+        bool MayBeBehind(SeatProcess holder) => World.Schedule.Now < holder.ClockResumesAt + replicas.Plan.Wait;
     }
 
     private void Advance(SeatTable next)
@@ -148,7 +156,7 @@ internal sealed class SeatsChecker(SeatsRun run)
         foreach (var (before, after) in Table.Seats.Zip(next.Seats))
         {
             if (!before.IsFree && before.Holder != after.Holder)
-                _fences[before.Holder] = run.Database.Content;
+                _fences[before.Holder] = replicas.Database.Content;
             if (before.Id != after.Id)
                 CheckDiscard(before);
             else if (after.IsRemoved && after.TakenIn == next.Number)
@@ -166,8 +174,8 @@ internal sealed class SeatsChecker(SeatsRun run)
     private void CheckDiscard(Seat seat)
     {
         World.Probes.Hit(SeatsProbe.SeatGotANewId);
-        var hasTransactions = History.Rows.ContainsKey((seat.Id, seat.Prefix + SeatProcess.TransactionStream));
-        if (!run.Group.Membership.Retired.Contains(seat.Id))
+        var hasTransactions = replicas.Settings.TransactionStreams.Any(name => History.Rows.ContainsKey((seat.Id, seat.Prefix + name)));
+        if (!membership().Retired.Contains(seat.Id))
             Violate(Kept, $"the journal of {seat.Id} is discarded, although the group has not removed it");
         else if (hasTransactions && !seat.IsHandedOver && !seat.IsDamaged)
             Violate(Kept, $"the journal of {seat.Id} is discarded with its transactions");
@@ -182,7 +190,7 @@ internal sealed class SeatsChecker(SeatsRun run)
         ];
         return string.Join(' ', marks.Where(mark => mark.Applies).Select(mark => mark.Text));
 
-        string NameOf(long process) => process == 0 ? "free" : run.Names[process];
+        string NameOf(long process) => process == 0 ? "free" : replicas.Names[process];
     }
 
     private void Violate(string rule, string what)

@@ -14,9 +14,6 @@ internal enum SeatsProbe
     RemovedSeatWasTakenForItsTransactions,
     OlderTableWasNoticed,
     MissingRowsWereNoticed,
-    VotersShrankToOne,
-    AllReplicasStopped,
-    LockWasGrantedAfterARestore,
 }
 
 internal static class SeatsProbes

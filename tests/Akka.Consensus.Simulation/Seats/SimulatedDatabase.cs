@@ -12,7 +12,9 @@ internal sealed class SimulatedDatabase(World world, long longest)
 
     private readonly Dictionary<string, long> _awayUntil = [];
     private readonly List<(string Process, Statement Statement)> _late = [];
+    private readonly Dictionary<string, long> _tableReadAt = [];
     private long _awayForAllUntil;
+    private int _slow;
 
     // A restore ends all connections, with the statements that are under way.
     private int _restores;
@@ -22,7 +24,13 @@ internal sealed class SimulatedDatabase(World world, long longest)
 
     public DatabaseContent Content { get; private set; } = DatabaseContent.Empty;
 
+    /// <summary>Whether no slow statement or slow answer is under way.</summary>
+    public bool IsCalm => _slow == 0;
+
     private Prng Random => world.Disks;
+
+    /// <summary>When the database has last looked up the highest row of the table of seats for a process.</summary>
+    public long TableReadAt(string process) => _tableReadAt.GetValueOrDefault(process);
 
     /// <summary>Makes the database unreachable for one process, or for all.</summary>
     public void TakeAway(long length, string? process = null)
@@ -59,7 +67,7 @@ internal sealed class SimulatedDatabase(World world, long longest)
         }
         else
         {
-            world.Schedule.After(Delay(process), Arrive);
+            Transmit(process, Arrive);
         }
 
         // Chance alone would hardly ever produce this order.
@@ -101,6 +109,8 @@ internal sealed class SimulatedDatabase(World world, long longest)
             {
                 statement.Failure = Execute(process, statement) ? null : "The unique index has refused a row.";
                 Content.Answer(statement);
+                if (statement is ReadHighest { Stream: SeatTable.Stream })
+                    _tableReadAt[process] = world.Schedule.Now;
 
                 // A late insert is most dangerous just after a journal has been read.
                 if (statement is ReadJournal && Random.Percent(20))
@@ -110,7 +120,7 @@ internal sealed class SimulatedDatabase(World world, long longest)
                 if (Strikes(Fault.FailedWrite, process, "loses an answer"))
                     Fail(Timeout);
                 else
-                    world.Schedule.After(Delay(process), answered);
+                    Transmit(process, answered);
             }
         }
 
@@ -160,9 +170,21 @@ internal sealed class SimulatedDatabase(World world, long longest)
         return true;
     }
 
-    private long Delay(string process) => Strikes(Fault.SlowWrite, process, "waits long for the database")
-        ? Random.Between(1, Random.Pick([Schedule.Second, Schedule.Second, longest]))
-        : Random.Between(world.Plan.DelayMin, world.Plan.DelayMax);
+    private void Transmit(string process, Action arrived)
+    {
+        if (!Strikes(Fault.SlowWrite, process, "waits long for the database"))
+        {
+            world.Schedule.After(Random.Between(world.Plan.DelayMin, world.Plan.DelayMax), arrived);
+            return;
+        }
+
+        _slow++;
+        world.Schedule.After(Random.Between(1, Random.Pick([Schedule.Second, Schedule.Second, longest])), () =>
+        {
+            _slow--;
+            arrived();
+        });
+    }
 
     private bool Strikes(Fault fault, string process, string what)
     {

@@ -34,6 +34,11 @@ internal sealed class Group(World world, string name = "")
     /// <summary>Whether roles may learn of addresses that do not exist in the group. Messages to them are dropped.</summary>
     public bool AllowsUnknownAddresses { get; init; }
 
+    /// <summary>
+    /// Chooses the receiver of a role's message, or null to drop it. Several processes may then have roles with the same address.
+    /// </summary>
+    public Func<RoleHost, RoleAddress, IRecipient?>? Route { get; set; }
+
     /// <summary>Adds a role to a node. Only before the node starts.</summary>
     /// <param name="node">The node.</param>
     /// <param name="address">The role's address. Its name may differ from the node's.</param>
@@ -44,7 +49,8 @@ internal sealed class Group(World world, string name = "")
     {
         var role = new RoleHost(this, node, address, create, tell ?? (_ => { })) { HasJournal = hasJournal };
         node.Add(role);
-        _recipients.Add(address, role);
+        if (Route is null || !_recipients.ContainsKey(address))
+            _recipients.Add(address, role);
         return role;
     }
 
@@ -90,9 +96,9 @@ internal sealed class Group(World world, string name = "")
         if (to == Core.AtomicCommit.CoordinatorRole.AnyVoter)
             to = world.Random.Pick([.. _recipients.Keys.Where(address => address.Role == Core.Role.Coordinator)]);
         world.Trace.Sent(from.Address, to, message, name);
-        if (Find(to) is not { } target)
+        if ((Route is null ? Find(to) : Route(from, to)) is not { } target)
         {
-            if (!AllowsUnknownAddresses)
+            if (!AllowsUnknownAddresses && Route is null)
                 throw new ViolationException("address", $"{from.Name} sends {TraceFormat.Of(message)} to {to}, which nobody has");
             return;
         }

@@ -17,11 +17,10 @@ internal sealed class Node : Process
     private long _spent;
 
     internal Node(World world, int number, string name, Clock clock)
-        : base(world, number, name, clock)
-    {
-    }
+        : base(world, number, name, clock) => Id = new NodeId(name);
 
-    public NodeId Id => new(Name);
+    /// <summary>Its name, unless several processes run the same node one after another, each with a name of its own.</summary>
+    public NodeId Id { get; init; }
 
     /// <summary>The stamp of its messages; null where a run has only one group and one version.</summary>
     public Stamp? Stamp { get; set; }

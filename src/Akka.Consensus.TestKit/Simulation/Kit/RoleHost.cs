@@ -30,6 +30,7 @@ internal sealed class RoleHost : IRecipient
         _tell = tell;
         Disk = new Disk(this);
         Snapshots = new SnapshotStore(this);
+        Storage = new LocalStorage(Disk, Snapshots);
         Supervisor = new Supervisor(this);
     }
 
@@ -49,6 +50,9 @@ internal sealed class RoleHost : IRecipient
     public bool HasJournal { get; init; } = true;
 
     public SnapshotStore Snapshots { get; }
+
+    /// <summary>By default the <see cref="Disk"/> and the <see cref="Snapshots"/>. Replace it only before the first start.</summary>
+    public IRoleStorage Storage { get; set; }
 
     public Supervisor Supervisor { get; }
 
@@ -76,9 +80,7 @@ internal sealed class RoleHost : IRecipient
     public void Start()
     {
         Core = _create();
-        if (Snapshots.Durable is { } snapshot)
-            Core.Recover(OnTheWire.Restore(snapshot));
-        foreach (var stored in Disk.Recover())
+        foreach (var stored in Storage.Recover())
             Core.Recover(stored);
         Group.Recovered(this);
         Core.Start(Node.Now, _effects);
@@ -95,8 +97,7 @@ internal sealed class RoleHost : IRecipient
         _mailbox = null;
         _effects.Clear();
         Incarnation++;
-        Snapshots.Crash();
-        return Disk.Crash();
+        return Storage.Crash();
     }
 
     /// <summary>Deletes its journal and its snapshot. Only between a crash and the next start.</summary>
@@ -237,11 +238,11 @@ internal sealed class RoleHost : IRecipient
         switch (effect.Kind)
         {
             case EffectKind.Persist:
-                Disk.Append(effect.Event!);
+                Storage.Append(effect.Event!);
                 break;
             case EffectKind.Save:
                 Group.Saving(this, effect.Snapshot!);
-                Snapshots.Save(effect.Snapshot!);
+                Storage.Save(effect.Snapshot!);
                 break;
             case EffectKind.Offload:
                 Run((Job)effect.Message!);
@@ -253,17 +254,17 @@ internal sealed class RoleHost : IRecipient
                 Group.Send(this, effect.To, effect.Message!);
                 break;
             case EffectKind.SendWhenDurable:
-                Disk.SendWhenDurable(effect.To, effect.Message!);
+                Storage.SendWhenDurable(effect.To, effect.Message!);
                 break;
             case EffectKind.Tell:
                 _untold.Enqueue(effect.Outcome!);
                 break;
             case EffectKind.TellWhenDurable:
                 Expect?.Invoke(effect.Outcome!);
-                if (Disk.IsIdle)
+                if (Storage.IsIdle)
                     _untold.Enqueue(effect.Outcome!);
                 else
-                    Disk.TellWhenDurable(effect.Outcome!);
+                    Storage.TellWhenDurable(effect.Outcome!);
                 break;
             default:
                 throw new InvalidOperationException($"a role cannot {effect.Kind}");

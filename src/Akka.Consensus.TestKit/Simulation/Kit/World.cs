@@ -110,11 +110,13 @@ internal sealed class World
     /// <summary>The endpoint of the next client.</summary>
     public int NextClient => FirstClient + Attackers + _clients.Count;
 
-    public Node AddNode(string name)
+    public Node AddNode(string name) => AddNode(name, id: null);
+
+    public Node AddNode(string name, Core.NodeId? id)
     {
         if (_nodes.Count == FirstClient)
             throw new InvalidOperationException($"there is room for {FirstClient} nodes");
-        var node = new Node(this, _nodes.Count, name, NewClock(name));
+        var node = new Node(this, _nodes.Count, name, NewClock(name)) { Id = id ?? new Core.NodeId(name) };
         _nodes.Add(node);
         return node;
     }

@@ -6,7 +6,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Members;
 
-namespace Akka.Consensus.Simulation.Seats;
+namespace Akka.Consensus.Simulation.Seats.Joint;
 
 internal enum GroupFlaw
 {
@@ -19,17 +19,15 @@ internal enum GroupFlaw
     ShrinksForACrash,
 }
 
-/// <summary>The cores of a <see cref="SeatedGroupRun"/>, possibly with a flaw.</summary>
+/// <summary>The cores of the nodes of a <see cref="JointRun"/>, possibly with a flaw.</summary>
 internal sealed class SeatedGroupCores(GroupFlaw flaw = GroupFlaw.None) : MembersCores
 {
     private static readonly TimeSpan StartOfTheRun = TimeSpan.FromSeconds(1_800_000_000);
 
-    public NodeId Founder { get; set; }
-
     public Schedule? Schedule { get; set; }
 
     public override Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
-        new SeatBootstrap(self, template.Voters, timeout, isFounder: self == Founder || flaw == GroupFlaw.EverySeatBootstraps);
+        new SeatBootstrap(self, template.Voters, timeout, isFounder: template.IsFounder || flaw == GroupFlaw.EverySeatBootstraps);
 
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
         IReadOnlyList<ILeaderWatch> machines)

@@ -1,0 +1,66 @@
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Seats.Joint;
+
+/// <summary>Branches that runs should cover.</summary>
+internal enum JointProbe
+{
+    FormerHolderRanBesideItsSuccessor,
+    MessageWasDroppedForLackOfAHold,
+    VotersShrankToOne,
+    AllReplicasStopped,
+    LockWasGrantedAfterARestore,
+}
+
+/// <summary>
+/// Paxos on seats. The oracles of <see cref="SeatsSubject"/> apply too, but the mutants here show what a broken rule of seats does to the
+/// group and its clients.
+/// </summary>
+internal sealed class JointSeatsSubject : Subject
+{
+    public override string Name => "joint-seats";
+
+    public override string Unit => "entries chosen";
+
+    public override IReadOnlyList<Enum> Probes { get; } =
+    [
+        .. Kit.Probes.Of<JointProbe>(), SeatsProbe.HolderLearnedOfItsTakeover, SeatsProbe.WaitingProcessWasKilled,
+        SeatsProbe.ReservationWasInVain, SeatsProbe.LearnerRestartedForAVotersSeat, SeatsProbe.TrimmedRowWasInserted,
+        SeatsProbe.LateInsertTookTheRowsOfASuccessor,
+    ];
+
+    public override IReadOnlyList<string> Oracles { get; } =
+    [
+        "L1", "L2", "R1", "R2", SeatedGroup.OneGroup, SeatedGroup.Odd, Operations.Quorum, Operations.Crashes,
+        Liveness.Rule(Operations.Serves), Liveness.Rule(Operations.Settles),
+    ];
+
+    public override IReadOnlyList<Mutant> Mutants { get; } =
+    [
+        New("rule 2: journal read before the take", SeatFlaw.ReadsFirst, "R2"),
+        InDuels("rule 3: write not confirmed", SeatFlaw.RowsNotConfirmed, "R1"),
+        InDuels("rule 4: messages leave without a hold", SeatFlaw.SendsWithoutAHold, "L1"),
+        New("rule 7: every seat bootstraps", GroupFlaw.EverySeatBootstraps, SeatedGroup.OneGroup),
+        New("rule 8: tokens not raised", GroupFlaw.TokensNotRaised, "L2"),
+        InDuels("silent seat never taken", SeatFlaw.NeverTakes, Liveness.Rule(Operations.Serves)),
+        New("voters never shrink to one", GroupFlaw.PolicyOfDisks, Operations.Quorum),
+        New("voters grow one by one", GroupFlaw.GrowsOneByOne, SeatedGroup.Odd),
+        New("voters never grow", GroupFlaw.NeverGrows, Liveness.Rule(Operations.Settles)),
+        New("voters shrink for a crash", GroupFlaw.ShrinksForACrash, Operations.Crashes),
+    ];
+
+    /// <summary>Every fourth seed is a duel of a former holder and its successor.</summary>
+    public override RunResult Run(RunRequest request) => Run(request, GroupFlaw.None, SeatFlaw.None, isDuel: request.Seed % 4 == 0);
+
+    private static RunResult Run(RunRequest request, GroupFlaw group, SeatFlaw seat, bool isDuel = false) =>
+        new JointRun(request, JointPlan.Of(request, isDuel), new SeatedGroupCores(group), new SeatCores(seat)).Run(request.Seed);
+
+    private static Mutant InDuels(string name, SeatFlaw flaw, string oracle) =>
+        new(name, request => Run(request, GroupFlaw.None, flaw, isDuel: true), Seeds: 300, oracle);
+
+    private static Mutant New(string name, SeatFlaw flaw, string oracle) =>
+        new(name, request => Run(request, GroupFlaw.None, flaw), Seeds: 300, oracle);
+
+    private static Mutant New(string name, GroupFlaw flaw, string oracle) =>
+        new(name, request => Run(request, flaw, SeatFlaw.None), Seeds: 100, oracle);
+}

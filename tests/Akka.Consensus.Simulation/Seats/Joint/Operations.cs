@@ -1,0 +1,168 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Seats.Joint;
+
+/// <summary>The end of a <see cref="JointRun"/>: the group recovers, and its replicas are scaled, replaced and restored.</summary>
+internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng random, Node lockUser)
+{
+    public const string Serves = "the group on seats serves again";
+    public const string Settles = "the voters follow the replicas";
+    public const string Quorum = "the replicas that stay are a quorum, and one suffices after all have stopped";
+    public const string Crashes = "a crash does not leave a sole voter";
+
+    private const long Second = Schedule.Second;
+    private const long SettleTime = 30 * Second;
+
+    private World World => replicas.World;
+
+    private Membership Membership => group.Membership;
+
+    private long TakeoverTime => 3 * replicas.Plan.Wait + SettleTime;
+
+    public void Play()
+    {
+        Recover();
+        Action[] operations = [ScaleDown, ScaleDown, ScaleToZero, BlueGreen, Roll, CrashOne];
+        random.Pick(operations)();
+        if (random.Percent(25))
+            Restore();
+    }
+
+    private void Recover()
+    {
+        // A process takes only one seat. So the group may need a replica for each voter, and for each former one of a change.
+        replicas.Wanted = Math.Max(replicas.Wanted, group.Plan.Voters);
+        Demand(Serves, replicas.Plan.LongestFault,
+            () => replicas.Database.IsCalm && replicas.Processes.TrueForAll(process => !process.IsPaused));
+        replicas.Wanted = Math.Max(replicas.Wanted, Membership.Voters.Union(Membership.Former).Count());
+        var (seen, token, registers, commits) = (group.Seen, group.Seen.Token, group.Seen.Registers.Count, group.Seen.Commits);
+        Demand(Serves, TakeoverTime,
+            () => seen.Token != token && seen.Registers.Count > registers && (seen.Commits > commits || !group.Plan.HasTransactions));
+        Settle(TakeoverTime);
+    }
+
+    private void ScaleDown()
+    {
+        var voters = Membership.Voters.Length;
+        Stop(Some(random.Below(replicas.Wanted)));
+        if (voters > 1 && Membership.Voters.Length == 1)
+            World.Probes.Hit(JointProbe.VotersShrankToOne);
+    }
+
+    private void ScaleToZero()
+    {
+        Stop(replicas.Staying);
+        World.Probes.Hit(JointProbe.AllReplicasStopped);
+        World.Pass(random.Between(0, 12 * Second));
+        Start(random.Pick([1, 1, 3]));
+    }
+
+    private void BlueGreen()
+    {
+        var blue = replicas.Staying;
+        Start(blue.Count);
+        Stop(blue);
+    }
+
+    /// <summary>A rollout with a surge of one replica.</summary>
+    private void Roll()
+    {
+        foreach (var old in Some(3))
+        {
+            Start(1);
+            Stop([old]);
+        }
+    }
+
+    private void CrashOne()
+    {
+        var voters = Membership.Voters.Length;
+        replicas.Wanted--;
+        replicas.Crash(Some(1)[0]);
+        World.Pass(random.Between(0, 35 * Second));
+        if (voters > 1 && Membership.Voters.Length == 1)
+            World.Violate(Crashes, $"{Membership}");
+        replicas.Wanted++;
+        Settle(TakeoverTime);
+    }
+
+    /// <summary>All journals return to one moment, so no node can notice that. The users of the lock check that tokens rise.</summary>
+    private void Restore()
+    {
+        var (content, history, wanted) = (replicas.Database.Content, replicas.Checker.History, replicas.Wanted);
+        World.Pass(random.Between(2 * Second, 10 * Second));
+        if (random.Percent(50))
+            ScaleDown();
+        replicas.Wanted = 0;
+        replicas.Processes.ForEach(process => process.Exit("is stopped for the restore"));
+        World.All.Where(node => node.IsUp).ToList().ForEach(node => node.Crash());
+        World.Pass(3 * Second);
+        group.AbandonLog();
+        replicas.Database.Restore(content);
+        (replicas.Checker.History, replicas.Wanted) = (history, wanted);
+
+        // A restore takes back the latest registers and transactions, so their users stay down.
+        lockUser.Start();
+        var token = group.Seen.Token;
+        Demand(Serves, TakeoverTime, () => group.Seen.Token != token);
+        World.Probes.Hit(JointProbe.LockWasGrantedAfterARestore);
+    }
+
+    private void Start(int count)
+    {
+        replicas.Wanted += count;
+        Settle(SettleTime);
+    }
+
+    /// <summary>The replicas stop at the same moment, within some seconds, or one after another.</summary>
+    private void Stop(List<SeatProcess> stopping)
+    {
+        var spread = random.Pick<long?>([1, 1, Second, 5 * Second, null]);
+        foreach (var process in stopping)
+        {
+            replicas.Wanted--;
+            process.Stop(after: random.Between(1, spread ?? 1));
+            if (spread is null)
+                Demand(Settles, SettleTime, () => !process.IsUp);
+        }
+
+        Demand(Settles, SettleTime, () => !stopping.Exists(process => process.IsUp));
+        var isEnough = replicas.Wanted == 0
+            ? Membership is { Voters.Length: 1, IsChanging: false }
+            : new[] { Membership.Voters, Membership.Former }.All(voters => voters.IsEmpty || HasQuorum(voters));
+        if (!isEnough)
+            World.Violate(Quorum, Describe());
+        if (replicas.Wanted > 0)
+            Settle(SettleTime);
+    }
+
+    private bool HasQuorum(IReadOnlyCollection<NodeId> voters) => 2 * voters.Count(Runs) > voters.Count;
+
+    private bool Runs(NodeId id) => replicas.Processes.Exists(process => process.IsActive && process.Holder.Seat!.Id == id);
+
+    /// <summary>Waits until each replica is a member, as many voters run as the replicas allow, and a lock is granted.</summary>
+    private void Settle(long within)
+    {
+        var token = group.Seen.Token;
+        var fewest = Math.Min(group.Plan.Voters, replicas.Wanted - ((replicas.Wanted + 1) % 2));
+        Demand(Settles, within, () => group.Seen.Token != token && !Membership.IsChanging && Membership.Voters.Count(Runs) >= fewest
+            && replicas.Processes.Count == replicas.Wanted && replicas.Processes.TrueForAll(IsMember));
+        World.Pass(random.Between(0, 2 * Second));
+    }
+
+    private bool IsMember(SeatProcess process) => process is JointProcess { IsActive: true, IsDismissed: false, Node.Id: var id } joint
+        && Membership.Find(id) is { Role: not MemberRole.Leaving } && joint.Membership.Find(id) is not null;
+
+    private List<SeatProcess> Some(long count) => [.. replicas.Staying.OrderBy(_ => random.Next()).Take((int)count)];
+
+    private string Describe() => $"{replicas.Wanted} replicas: {string.Join(", ", replicas.Processes)}; {Membership}";
+
+    private void Demand(string what, long within, Func<bool> condition)
+    {
+        World.Liveness.Demand(what, within, condition, missing: Describe);
+        World.RunUntilLive();
+    }
+}

@@ -1,0 +1,151 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Serialization;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Seats.Joint;
+
+/// <summary>One role's stream in the database. The product's code chains, replays and sweeps its rows.</summary>
+internal sealed class RoleRows : IRoleStorage
+{
+    // Far shorter than the product's delete-delay, so that late inserts find their numbers free again.
+    private const long LongestDeleteDelay = 3 * Schedule.Second;
+
+    private readonly SeatStorage _storage;
+    private readonly SeatProcess _process;
+    private readonly Queue<Pending> _pending = new();
+    private readonly List<IEvent> _recovered = [];
+    private RowChain? _chain;
+    private JournalSweeper? _sweeper;
+
+    public RoleRows(SeatStorage storage, SeatProcess process, RoleHost role)
+    {
+        (_storage, _process, Role, Stream) = (storage, process, role, $"{process.Holder.Seat!.Prefix}{role.Address.Role}");
+        role.Storage = this;
+    }
+
+    /// <summary>An event with its row, or an action that waits for the events before it.</summary>
+    private readonly record struct Pending(IEvent? Event, byte[]? Row = null, Action? Deferred = null);
+
+    public RoleHost Role { get; }
+
+    public string Stream { get; }
+
+    /// <summary>Whether the role waits for its journal to be read.</summary>
+    public bool IsStopped => _chain is null;
+
+    public bool IsIdle => _pending.Count == 0;
+
+    /// <summary>The last row that the sweeper wants deleted; null if it waits for no deletion.</summary>
+    public long? DeleteUpTo { get; private set; }
+
+    private long Base => _process.Holder.Seat!.RowBase;
+
+    /// <summary>Prepares the next start of the role.</summary>
+    public void Read(DatabaseContent content, Snapshot? snapshot)
+    {
+        _chain = new RowChain("the database", Stream, Shell.Serializer);
+        _sweeper = new JournalSweeper(Delete);
+        _recovered.Clear();
+        if (snapshot is not null)
+            _recovered.Add(snapshot);
+        try
+        {
+            foreach (var (number, row) in content[Stream].Rows.Where(row => row.Key > Base))
+            {
+                var change = _chain.Read(new StoredRow(row), number - Base);
+                _sweeper.Recovered(number - Base, change is ICheckpoint);
+                if (change is not null)
+                    _recovered.Add(change);
+            }
+
+            _chain.Complete();
+        }
+        catch (JournalException refusal)
+        {
+            throw new ViolationException("journal", $"{_process.Name} refuses a journal that has lost no row. {refusal.Message}");
+        }
+
+        // The observers have not yet seen the rows whose writer never learned that they were stored.
+        _recovered.ForEach(change => Role.Group.Observers.BecameDurable(Role, change));
+        _process.Recovered(Stream, content);
+        if (Base + _chain.Count != _process.LastOf(Stream))
+            throw new ViolationException("journal", $"{_process.Name} cannot read row {_process.LastOf(Stream)} of {Stream}");
+        _sweeper.Start();
+    }
+
+    public IEnumerable<IEvent> Recover() => _recovered;
+
+    public void Append(IEvent change)
+    {
+        _pending.Enqueue(new Pending(change, _chain!.Add(change).Bytes));
+        _storage.WakeUp();
+    }
+
+    public void Save(Snapshot snapshot) => _storage.Save(Role, snapshot);
+
+    public void SendWhenDurable(RoleAddress to, IMessage message)
+    {
+        if (IsIdle)
+            Role.Group.Send(Role, to, message);
+        else
+            _pending.Enqueue(new Pending(null, Deferred: () => Role.Group.Send(Role, to, message)));
+    }
+
+    public void TellWhenDurable(IOutcome outcome) => _pending.Enqueue(new Pending(null, Deferred: () => Role.Tell(outcome)));
+
+    public int Crash()
+    {
+        var lost = _pending.Count(pending => pending.Event is not null);
+        _pending.Clear();
+        (_chain, _sweeper, DeleteUpTo) = (null, null, null);
+        return lost;
+    }
+
+    /// <summary>All rows that wait.</summary>
+    public RowBatch NextBatch() => new(Stream, _process.LastOf(Stream) + 1, [.. _pending.Select(pending => pending.Row).OfType<byte[]>()]);
+
+    /// <summary>A batch counts, so the messages that have waited for it may leave.</summary>
+    public void Written(RowBatch batch)
+    {
+        var number = batch.First;
+        while (_pending.TryPeek(out var next) && (next.Event is null || number <= batch.Last))
+        {
+            _pending.Dequeue();
+            next.Deferred?.Invoke();
+            if (next.Event is null)
+                continue;
+            Role.Group.Stored(Role, next.Event);
+            if (next.Event is ICheckpoint)
+                SweepLater(upTo: number - Base - 1);
+            number++;
+        }
+    }
+
+    public void Deleted(bool hasFailed)
+    {
+        DeleteUpTo = null;
+        if (hasFailed)
+            _sweeper?.Failed();
+        else
+            _sweeper?.Swept();
+    }
+
+    private void SweepLater(long upTo)
+    {
+        var incarnation = Role.Incarnation;
+        _process.After(_process.World.Disks.Between(1, LongestDeleteDelay), () =>
+        {
+            if (Role.Incarnation == incarnation)
+                _sweeper!.SweepUpTo(upTo);
+        });
+    }
+
+    private void Delete(long upTo)
+    {
+        DeleteUpTo = Base + upTo;
+        _storage.WakeUp();
+    }
+}

@@ -1,0 +1,99 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
+
+namespace Akka.Consensus.Simulation.Seats.Joint;
+
+/// <summary>What the product's shell does before a node on a seat stops, with Akka's default timeouts.</summary>
+internal sealed class Shutdown(JointProcess process)
+{
+    private static readonly TimeSpan PhaseTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongestLeave = TimeSpan.FromSeconds(1);
+
+    /// <summary>A graceful stop.</summary>
+    public IEnumerable<Statement> Stop()
+    {
+        if (process.Node is not null)
+        {
+            foreach (var statement in HandOverVote().Concat(HandOverLeadership()).Concat(HandOverTransactions()))
+                yield return statement;
+
+            // The roles run until the node has left the Akka cluster.
+            yield return new Pause(LongestLeave) { IsRandom = true };
+        }
+
+        process.Leave();
+    }
+
+    /// <summary>The group has removed the node. A graceful stop takes precedence.</summary>
+    public IEnumerable<Statement> Retire()
+    {
+        foreach (var role in (Role[])[Role.CommitAcceptor, Role.Coordinator])
+        {
+            while (IsRunning() && !process.TryLeave(role))
+                yield return new Pause(PollInterval);
+        }
+
+        if (!IsRunning())
+            yield break;
+        process.Farewell = new Farewell(IsHandedOver: true, IsRemoved: true);
+        process.Fail();
+
+        bool IsRunning() => process is { HasFailed: false, StoppingSince: null };
+    }
+
+    /// <summary>The product spreads this wait over two phases.</summary>
+    private IEnumerable<Statement> HandOverVote() => WaitWhile(2 * 0.9 * PhaseTimeout, () =>
+    {
+        process.RoleOf(Role.Proposer).Call<AdministeredLeader>((core, now, _) => core.BeginStop(now));
+        return process.Proposer is null or { StopAdvice: Advice.Wait } || process.Holder.ExpectsLearner || process.Holder.MustStopLast;
+    });
+
+    private IEnumerable<Statement> HandOverLeadership()
+    {
+        // A sole voter keeps leading, because the other replicas may need it to release their leases.
+        var leaves = !process.HasFailed && process.Proposer is { Leader.Membership.Voters.Length: not 1 };
+        if (leaves)
+        {
+            process.RoleOf(Role.Proposer).Call<AdministeredLeader>((core, now, effects) =>
+            {
+                core.Leader.Election.IsDrained = true;
+                core.Leader.Leave(core.Clock.Read(now), effects);
+            });
+        }
+
+        var end = process.Now + HandOverTimeout;
+        foreach (var statement in WaitWhile(0.9 * PhaseTimeout, () => IsHandingOver() || process.Holder.MustStopLast))
+            yield return statement;
+
+        bool IsHandingOver() => leaves && process.Now < end && process.Proposer is not { Leader.HasLeft: true };
+    }
+
+    private IEnumerable<Statement> HandOverTransactions()
+    {
+        var (end, isHandedOver) = (process.Now + 0.7 * PhaseTimeout, false);
+        foreach (var statement in HandOver(Role.Coordinator))
+            yield return statement;
+        if (!isHandedOver || process.Membership.IsVoter(process.Node!.Id))
+            yield break;
+        foreach (var statement in HandOver(Role.CommitAcceptor))
+            yield return statement;
+        if (isHandedOver)
+            process.Farewell = process.Farewell with { IsHandedOver = true };
+
+        IEnumerable<Statement> HandOver(Role role)
+        {
+            isHandedOver = false;
+            return WaitWhile(end - process.Now, () => !(isHandedOver = process.TryLeave(role)));
+        }
+    }
+
+    private IEnumerable<Statement> WaitWhile(TimeSpan limit, Func<bool> mustWait)
+    {
+        for (var end = process.Now + limit; process.Now < end && !process.HasFailed && mustWait();)
+            yield return new Pause(PollInterval);
+    }
+}

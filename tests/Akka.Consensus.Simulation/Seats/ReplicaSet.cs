@@ -1,0 +1,91 @@
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Seats;
+
+/// <summary>The replicas of an application, their database, and the orchestrator that keeps their number.</summary>
+internal sealed class ReplicaSet
+{
+    private readonly Func<ReplicaSet, string, SeatProcess> _create;
+    private long _lastCrashed;
+
+    /// <param name="world">The world.</param>
+    /// <param name="plan">The plan.</param>
+    /// <param name="cores">The cores of the seats.</param>
+    /// <param name="membership">The group's latest membership.</param>
+    /// <param name="create">Creates a process with a name.</param>
+    public ReplicaSet(World world, SeatsPlan plan, SeatCores cores, Func<Membership> membership,
+        Func<ReplicaSet, string, SeatProcess> create)
+    {
+        (World, Plan, Cores, Wanted, _create) = (world, plan, cores, plan.Replicas, create);
+        Settings = new SeatSettings(TimeSpan.FromMicroseconds(plan.Wait), world.Plan.Drift / 1e6)
+        {
+            TransactionStreams = SeatProcess.TransactionStreams,
+        };
+        (Database, Checker) = (new SimulatedDatabase(world, 2 * plan.Wait), new SeatsChecker(this, membership));
+        Database.Changed += Checker.Changed;
+    }
+
+    public World World { get; }
+
+    public SeatsPlan Plan { get; }
+
+    public SeatCores Cores { get; }
+
+    public SeatSettings Settings { get; }
+
+    public SimulatedDatabase Database { get; }
+
+    public SeatsChecker Checker { get; }
+
+    /// <summary>The running processes, and those that have only just exited.</summary>
+    public List<SeatProcess> Processes { get; } = [];
+
+    /// <summary>The names of all processes of the run.</summary>
+    public Dictionary<long, string> Names { get; } = [];
+
+    /// <summary>The number of replicas that the orchestrator keeps.</summary>
+    public int Wanted { get; set; }
+
+    /// <summary>While this is set, no process is started.</summary>
+    public bool IsSuspended { get; set; }
+
+    /// <summary>The processes that count as replicas, the oldest first.</summary>
+    public List<SeatProcess> Staying => Processes.FindAll(process => process is { IsUp: true, IsDismissed: false });
+
+    public string Describe() =>
+        $"takeover-wait is {Plan.Wait / Schedule.Second} s; faults for {World.Plan.FaultyTime / Schedule.Second} s: {World.Plan.Rates}";
+
+    /// <summary>Starts the orchestrator.</summary>
+    /// <param name="ticked">Called after each of its turns.</param>
+    public void Begin(Action? ticked = null)
+    {
+        Processes.RemoveAll(process => !process.IsUp);
+        foreach (var surplus in Staying.SkipLast(Wanted))
+            surplus.Stop();
+        for (var missing = IsSuspended ? 0 : Wanted - Staying.Count; missing > 0; missing--)
+            Start();
+        ticked?.Invoke();
+        World.Schedule.After(World.Random.Between(Schedule.Second / 4, Schedule.Second / 2), () => Begin(ticked));
+    }
+
+    public void Crash(SeatProcess process)
+    {
+        if (process.Holder.Phase == SeatPhase.Waiting)
+            World.Probes.Hit(SeatsProbe.WaitingProcessWasKilled);
+        World.Faults.Note(Fault.NodeCrash, process.Name, "is killed");
+        process.Exit("exits");
+        _lastCrashed = process.Id;
+    }
+
+    private void Start()
+    {
+        var process = _create(this, $"p{Names.Count + 1}");
+        Names.Add(process.Id, process.Name);
+        Processes.Add(process);
+
+        // A restarted container finds the lock file of its predecessor.
+        process.Start(proofs: _lastCrashed != 0 && World.Random.Percent(25) ? [_lastCrashed] : []);
+    }
+}

@@ -1,0 +1,108 @@
+using Akka.Consensus.Core.Seats;
+
+namespace Akka.Consensus.Simulation.Seats;
+
+/// <param name="WriteInterval">The longest time between two writes of a node.</param>
+/// <param name="TransactionRate">How many of a million writes include a transaction.</param>
+internal sealed record StandInLoad(long WriteInterval, long TransactionRate);
+
+/// <summary>A replica whose node writes random rows and snapshots. <see cref="SeatedNodes"/> decides what it reports.</summary>
+internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNodes group, StandInLoad load) : SeatProcess(replicas, name)
+{
+    private const string LogStream = nameof(Core.Role.Acceptor);
+
+    private static readonly string[] Streams = [LogStream, TransactionStreams[0]];
+
+    private NodeStatus _status = NodeStatus.Starting;
+    private bool _hasRecovered;
+
+    public override bool HasRecovered => _hasRecovered;
+
+    private bool IsRunning => !IsLeaving && Holder.Phase != SeatPhase.Ended;
+
+    public override void Start(IEnumerable<long> proofs)
+    {
+        base.Start(proofs);
+        Run(WriteRows());
+        Run(SaveSnapshots());
+    }
+
+    public void Report(NodeStatus status)
+    {
+        if (status.Membership.Revision != _status.Membership.Revision)
+            WakeUp();
+        _status = status;
+    }
+
+    public void Leave(Farewell farewell)
+    {
+        if (!IsLeaving)
+            Farewell = farewell;
+        Leave();
+    }
+
+    protected override NodeStatus ReadStatus() => _status with { IsStopping = StoppingSince is not null };
+
+    private static Pause Wait(long longest) => new(TimeSpan.FromMicroseconds(longest)) { IsRandom = true };
+
+    private IEnumerable<Statement> WriteRows()
+    {
+        while (IsRunning)
+        {
+            yield return Wait(HasRecovered ? load.WriteInterval : Schedule.Second / 2);
+            foreach (var statement in HasRecovered ? Write() : Holder.MayOpenJournal ? Recover() : [])
+                yield return statement;
+        }
+    }
+
+    private IEnumerable<Statement> Recover()
+    {
+        var (seat, read) = (Holder.Seat!, new ReadJournal());
+        yield return read;
+        if (Holder.Rows.HasFailed(read, new Outcome()))
+            yield break;
+        while (Holder.Phase == SeatPhase.Waiting)
+            yield return Wait(Schedule.Second);
+        if (Holder.Phase != SeatPhase.Held)
+            yield break;
+        if (group.IsDamaged(seat.Id))
+        {
+            Leave(new Farewell(IsDamaged: true));
+            yield break;
+        }
+
+        foreach (var stream in Streams)
+            Recovered(seat.Prefix + stream, read.Content);
+        Replicas.Checker.Recovered(this, read.Content);
+        _hasRecovered = true;
+    }
+
+    private IEnumerable<Statement> Write()
+    {
+        // A node that has handed over its transactions accepts no further ones.
+        var hasTransaction = Random.Chance(load.TransactionRate) && StoppingSince is null;
+        var batches = Array.ConvertAll(hasTransaction ? Streams : [LogStream], stream => NextBatch(Holder.Seat!.Prefix + stream));
+        var outcome = new Outcome();
+        foreach (var statement in Write(batches, outcome))
+            yield return statement;
+        _hasRecovered = !outcome.HasFailed;
+        if (outcome.HasFailed || !Random.Percent(30))
+            yield break;
+        var trim = new DeleteRows(batches[0].Stream, upTo: batches[0].Last - 1);
+        yield return trim;
+        Holder.Rows.HasFailed(trim, outcome);
+    }
+
+    private RowBatch NextBatch(string stream) => new(stream, LastOf(stream) + 1,
+        [.. Enumerable.Range(0, (int)Random.Between(1, 3)).Select(_ => BitConverter.GetBytes(Random.Next()))]);
+
+    private IEnumerable<Statement> SaveSnapshots()
+    {
+        while (IsRunning)
+        {
+            yield return Wait(4 * load.WriteInterval);
+            foreach (var statement in HasRecovered ? Save([], new Outcome()) : [])
+                yield return statement;
+        }
+    }
+}
