@@ -66,9 +66,12 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
         return ChallengeVoters(table.With(seat.TakenBy(process, settings.TakeoverWait, table.Next)));
     }
 
-    /// <summary>Only a journal that no quorum and no transaction can need is discarded.</summary>
-    protected virtual bool MayDiscard(Seat seat) =>
-        seat.IsRemoved && (seat.IsHandedOver || seat.IsDamaged || !_hasTransactions[seat.TakenIn]);
+    /// <summary>Gives a spare seat a new id and an empty journal, unless a quorum or a transaction may need the present one.</summary>
+    protected virtual Seat Reuse(Seat spare, long row)
+    {
+        var mayDiscard = spare.IsRemoved && (spare.IsHandedOver || spare.IsDamaged || !_hasTransactions[spare.TakenIn]);
+        return mayDiscard ? spare.Renewed(process, row) : spare;
+    }
 
     private SeatTable CreateFirstSeat(SeatTable table)
     {
@@ -82,7 +85,7 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
             return AddSeat(table);
         if (NeedsInspection(spare))
             return table;
-        return Take(table, MayDiscard(spare) ? spare.Renewed(process, table.Next) : spare);
+        return Take(table, Reuse(spare, table.Next));
     }
 
     private SeatTable AddSeat(SeatTable table)

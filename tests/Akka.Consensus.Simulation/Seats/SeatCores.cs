@@ -74,8 +74,12 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
     private sealed class WrongChoice(long process, SeatSettings settings, SeatView view, SeatFlaw flaw)
         : SeatChoice(process, settings, view)
     {
-        protected override bool MayDiscard(Seat seat) =>
-            flaw == SeatFlaw.DiscardsMembers || (flaw == SeatFlaw.DiscardsTransactions ? seat.IsRemoved : base.MayDiscard(seat));
+        protected override Seat Reuse(Seat spare, long row) => base.Reuse(flaw switch
+        {
+            SeatFlaw.DiscardsMembers => spare with { IsRemoved = true, IsHandedOver = true },
+            SeatFlaw.DiscardsTransactions => spare with { IsHandedOver = true },
+            _ => spare,
+        }, row);
     }
 
     private sealed class WrongHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowCheck rows, SeatFlaw flaw)

@@ -245,8 +245,12 @@ internal abstract class SeatProcess
     private IEnumerable<Statement> Release()
     {
         Replicas.Checker.Ends(this);
-        foreach (var statement in Replicas.Cores.Releases ? _keeper.Release(new Outcome()) : [])
-            yield return statement;
+        if (Replicas.Cores.Releases)
+        {
+            foreach (var statement in _keeper.Release(new Outcome()))
+                yield return statement;
+        }
+
         Exit($"exits. {Holder.Loss}");
     }
 

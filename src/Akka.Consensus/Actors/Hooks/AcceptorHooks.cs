@@ -1,4 +1,3 @@
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
