@@ -178,6 +178,23 @@ public sealed class SeatShellSpec : TestBed
         ChosenSeat.Claim(IdOf(chosen)).Release();
     }
 
+    [Fact]
+    public async Task A_node_should_vote_if_the_application_has_started_its_journal_plugin_first()
+    {
+        Config application = """
+            akka { loglevel = OFF, actor.provider = cluster, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            akka.persistence.journal.auto-start-journals = [akka.consensus.journal]
+            """;
+        var system = ActorSystem.Create("shop", application.WithFallback(await ChooseSeatAsync()).WithFallback(Consensus.DefaultConfig()));
+        Persistence.Persistence.Instance.Apply(system);
+        await UntilAsync(system.HasExtension<JournalExtension>);
+
+        Assert.Equal("value", await ConsensusRegister.Get(system).DecideAsync("key", "value").WaitAsync(Patience));
+
+        await system.Terminate();
+        await LocalGroup.UntilClosedAsync(system);
+    }
+
     public override async Task DisposeAsync()
     {
         _faults.IsAway = false;
