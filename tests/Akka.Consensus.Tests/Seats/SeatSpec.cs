@@ -141,22 +141,31 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
     }
 
     [Fact]
-    public async Task A_replica_that_alone_loses_the_database_should_stop()
+    public async Task A_replica_that_alone_loses_the_database_should_stop_if_it_has_a_client()
     {
         var other = await StartAsync();
-        await using var proxy = new TcpProxy(server.Port);
-        var connection = $"{server.ConnectionTo(_database, proxy.Port)};Timeout=1;Command Timeout=1;Cancellation Timeout=-1";
-        var cut = await StartAsync("seats.takeover-wait = 5s", akka => akka.WithSqlPersistence(connection, Provider));
+        await using TcpProxy ofUser = new(server.Port), ofVoter = new(server.Port);
+        var (user, voter) = (await StartBehindAsync(ofUser), await StartBehindAsync(ofVoter));
         var seed = Cluster.Cluster.Get(other.System).SelfAddress;
-        await Task.WhenAll(new[] { other, cut }.Select(replica => Cluster.Cluster.Get(replica.System).JoinAsync(seed))).WaitAsync(Patience);
-        await cut.TokenAsync();
-        var consensus = cut.Consensus;
+        await Task.WhenAll(new[] { other, user, voter }.Select(replica => Cluster.Cluster.Get(replica.System).JoinAsync(seed)))
+            .WaitAsync(Patience);
+        await voter.UntilVotersAsync(3);
+        await user.TokenAsync();
+        var (withClient, withoutClient) = (user.Consensus, voter.Consensus);
 
-        proxy.IsBlackhole = true;
+        // The outage of the replica without a client is the longer one.
+        ofVoter.IsBlackhole = true;
+        await UntilAsync(() => !voter.Keeper.Hold.IsConfirmed);
+        ofUser.IsBlackhole = true;
 
-        Assert.Contains("although other replicas do", await consensus.Failed.WaitAsync(Patience));
-        proxy.IsBlackhole = false;
-        await cut.DisposeAsync();
+        Assert.Contains("although other replicas do", await withClient.Failed.WaitAsync(Patience));
+        Assert.False(withoutClient.Failed.IsCompleted);
+        ofUser.IsBlackhole = ofVoter.IsBlackhole = false;
+        await user.DisposeAsync();
+        await voter.DisposeAsync();
+
+        Task<Replica> StartBehindAsync(TcpProxy proxy) => StartAsync("seats.takeover-wait = 10s", akka => akka.WithSqlPersistence(
+            $"{server.ConnectionTo(_database, proxy.Port)};Timeout=1;Command Timeout=1;Cancellation Timeout=-1", Provider));
     }
 
     protected override object? Execute(string sql) => server.Execute(_database, sql);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
@@ -25,7 +26,9 @@ internal sealed class LoneOutageCheck(ExtendedActorSystem system, Consensus cons
         TimeSpan? aloneSince = null;
         while (!consensus.Failed.IsCompleted && !Watchdog.IsShuttingDown(system))
         {
-            aloneSince = !seat.Hold.IsConfirmed && await DoesAnyRespondAsync().ConfigureAwait(false) ? aloneSince ?? Clock.Now : null;
+            // A process without a client has no lease that could be stuck, and votes again when the database returns.
+            var blocksClients = !seat.Hold.IsConfirmed && system.HasExtension<ClientTransports>();
+            aloneSince = blocksClients && await DoesAnyRespondAsync().ConfigureAwait(false) ? aloneSince ?? Clock.Now : null;
 
             // After an outage for all, the others may have the database back a little earlier.
             if (Clock.Now - aloneSince >= 2 * consensus.Settings.Seats.Times.Patience && !seat.Hold.IsConfirmed)
