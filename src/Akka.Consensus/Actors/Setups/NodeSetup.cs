@@ -64,8 +64,8 @@ internal abstract class NodeSetup(Config config)
         var complete = settings is null ? system.WithFallback(ReferenceConfig.Read()) : system;
         var own = complete.GetConfig("akka.consensus");
         NodeSetup chosen = own.GetSwitch("in-database", SettingRanges.Section) ? new SeatSetup(complete)
-            : own.GetString("name", "").Length > 0 ? new NamedSetup(complete)
-            : own.GetString("node-id", "").Length > 0 ? new FixedIdSetup(complete)
+            : own.GetString("name") is [_, ..] ? new NamedSetup(complete)
+            : own.GetString("node-id") is [_, ..] ? new FixedIdSetup(complete)
             : new ClientSetup(complete);
         chosen._settings = settings;
         return chosen;
