@@ -71,6 +71,9 @@ internal sealed class NodeView(ConsensusSettings settings)
     /// <summary>Whether the node is shutting down. The proposer reads it, so that this survives a restart of that role.</summary>
     public bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether this process has ever had a client of the group.</summary>
+    public bool HasClient { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether a stopping node should still wait for the leader.</summary>
     public Advice StopAdvice { get => _stopAdvice; set => _stopAdvice = value; }
 

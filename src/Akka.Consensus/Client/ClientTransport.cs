@@ -50,6 +50,7 @@ internal sealed class ClientTransports : IExtension
     {
         var consensus = Consensus.Get(system);
         var settings = consensus.Settings;
+        consensus.View.HasClient = true;
         if (settings.ContactPoints.IsEmpty)
         {
             return system.Settings.HasCluster

@@ -15,22 +15,29 @@ internal class ConsensusJournal : AsyncWriteJournal
     // Other roles write between two pages of a replay.
     private const int PageSize = 256;
 
-    private readonly IJournalTable _table = JournalExtension.Get(Context.System).Journal;
-    private readonly JournalWriter _writer;
+    private readonly ActorSystem _system = Context.System;
+    private readonly Action? _beforeWrite;
 
     /// <summary>Called by Akka.Persistence.</summary>
-    public ConsensusJournal() => _writer = new JournalWriter(_table);
+    public ConsensusJournal()
+    {
+    }
 
     /// <param name="beforeWrite">Throws to make a write fail, in the TestKit.</param>
-    protected ConsensusJournal(Action beforeWrite) => _writer = new JournalWriter(_table, beforeWrite);
+    protected ConsensusJournal(Action beforeWrite) => _beforeWrite = beforeWrite;
+
+    // Akka may start the plugin before the node has opened its store.
+    private IJournalTable Table => field ??= JournalExtension.Get(_system).Journal;
+
+    private JournalWriter Writer => field ??= new JournalWriter(Table, _beforeWrite);
 
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
-        _table.Thread.RunAsync(() => _table.Highest(persistenceId));
+        Table.Thread.RunAsync(() => Table.Highest(persistenceId));
 
     public override async Task ReplayMessagesAsync(IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr,
         long max, Action<IPersistentRepresentation> recoveryCallback)
     {
-        while (await _table.Thread.RunAsync(() => _table.Read(persistenceId, fromSequenceNr, toSequenceNr, (int)Math.Min(max, PageSize)))
+        while (await Table.Thread.RunAsync(() => Table.Read(persistenceId, fromSequenceNr, toSequenceNr, (int)Math.Min(max, PageSize)))
             .ConfigureAwait(false) is [.., var last] page)
         {
             page.ForEach(recoveryCallback);
@@ -39,9 +46,9 @@ internal class ConsensusJournal : AsyncWriteJournal
     }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
-        _table.Thread.RunAsync(() =>
+        Table.Thread.RunAsync(() =>
         {
-            _table.Delete(persistenceId, toSequenceNr);
+            Table.Delete(persistenceId, toSequenceNr);
             return Done.Instance;
         });
 
@@ -50,7 +57,7 @@ internal class ConsensusJournal : AsyncWriteJournal
     {
         if (message is not WriteMessages asked)
             return base.AroundReceive(receive, message);
-        _writer.Add(asked, Self);
+        Writer.Add(asked, Self);
         return true;
     }
 

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
@@ -15,18 +16,21 @@ namespace Akka.Consensus.Journal;
 /// </remarks>
 internal sealed class ConsensusSnapshotStore : SnapshotStore
 {
-    private readonly ISnapshotTable _table = JournalExtension.Get(Context.System).Snapshots;
+    private readonly ActorSystem _system = Context.System;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
+    // Akka may start the plugin before the node has opened its store.
+    private ISnapshotTable Table => field ??= JournalExtension.Get(_system).Snapshots;
+
     protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
-        CancellationToken cancellationToken) => _table.Thread.RunAsync(() => _table.Load(persistenceId, _log) is { } snapshot
+        CancellationToken cancellationToken) => Table.Thread.RunAsync(() => Table.Load(persistenceId, _log) is { } snapshot
             ? new SelectedSnapshot(new SnapshotMetadata(persistenceId, 0, DateTime.MinValue), snapshot)
             : null);
 
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken) =>
-        _table.Thread.RunAsync(() =>
+        Table.Thread.RunAsync(() =>
         {
-            _table.Save(metadata.PersistenceId, snapshot, _log);
+            Table.Save(metadata.PersistenceId, snapshot, _log);
             return Done.Instance;
         });
 

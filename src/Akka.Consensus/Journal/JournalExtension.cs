@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Consensus.Journal.Postgres;
 
@@ -64,9 +63,10 @@ internal sealed class JournalExtension : IExtension
 
     /// <summary>Gets the extension of an ActorSystem. The first call opens the journal. Thread-safe.</summary>
     /// <param name="system">The ActorSystem. Its configuration must include the library's defaults.</param>
+    /// <param name="open">Opens a store that is not tied to the data directory; null for the configured one.</param>
     /// <exception cref="JournalException">The journal cannot be used. Later calls throw the same exception.</exception>
-    public static JournalExtension Get(ActorSystem system) => SystemExtension<JournalExtension>.Of(system,
-        extended => new JournalExtension(extended, NodeSetup.Of(extended.Settings.Config).ClaimStore() ?? Open(extended)));
+    public static JournalExtension Get(ActorSystem system, Func<IJournalStore>? open = null) =>
+        SystemExtension<JournalExtension>.Of(system, extended => new JournalExtension(extended, open?.Invoke() ?? Open(extended)));
 
     /// <summary>Opens another file in the data directory, for a thread that may outlive the ActorSystem.</summary>
     /// <returns>Null if the journal is closed, because the directory may have been deleted, or may belong to another process.</returns>
@@ -84,6 +84,8 @@ internal sealed class JournalExtension : IExtension
     {
         var settings = SettingsOf(system);
         var directory = Path.GetFullPath(settings.DataDirectory);
+        if (settings.InDatabase)
+            throw new JournalException("With akka.consensus.in-database, only the node may use the plugin akka.consensus.journal.");
         if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
         {
             throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin. "

@@ -179,15 +179,17 @@ public sealed class SeatShellSpec : TestBed
     }
 
     [Fact]
-    public async Task A_node_should_vote_if_the_application_has_started_its_journal_plugin_first()
+    public async Task A_node_should_vote_if_the_application_has_started_its_plugins_first()
     {
         Config application = """
             akka { loglevel = OFF, actor.provider = cluster, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
             akka.persistence.journal.auto-start-journals = [akka.consensus.journal]
+            akka.persistence.snapshot-store.auto-start-snapshot-stores = [akka.consensus.snapshot-store]
             """;
         var system = ActorSystem.Create("shop", application.WithFallback(await ChooseSeatAsync()).WithFallback(Consensus.DefaultConfig()));
         Persistence.Persistence.Instance.Apply(system);
-        await UntilAsync(system.HasExtension<JournalExtension>);
+        foreach (var plugin in (string[])["journal", "snapshot-store"])
+            await system.ActorSelection($"/system/akka.consensus.{plugin}").ResolveOne(Patience);
 
         Assert.Equal("value", await ConsensusRegister.Get(system).DecideAsync("key", "value").WaitAsync(Patience));
 

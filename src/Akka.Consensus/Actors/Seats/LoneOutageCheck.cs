@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
@@ -27,7 +26,7 @@ internal sealed class LoneOutageCheck(ExtendedActorSystem system, Consensus cons
         while (!consensus.Failed.IsCompleted && !Watchdog.IsShuttingDown(system))
         {
             // A process without a client has no lease that could be stuck, and votes again when the database returns.
-            var blocksClients = !seat.Hold.IsConfirmed && system.HasExtension<ClientTransports>();
+            var blocksClients = !seat.Hold.IsConfirmed && consensus.View.HasClient;
             aloneSince = blocksClients && await DoesAnyRespondAsync().ConfigureAwait(false) ? aloneSince ?? Clock.Now : null;
 
             // After an outage for all, the others may have the database back a little earlier.

@@ -64,16 +64,14 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
 
     public override void CheckVoter()
     {
-        if (Settings.NodeId.Value.Length == 0)
+        if (!ChosenSeat.IsOffered(Settings.NodeId))
             throw ChosenSeat.NotChosen();
         if (NodeName.Of(Settings.NodeId) != Settings.Name)
             throw SeatStart.HasOwnName();
     }
 
     /// <summary>Explains a missing seat, or lets the ActorSystem release the chosen one.</summary>
-    public override void StartWithoutRole(ActorSystem system) => JournalExtension.Get(system);
-
-    public override IJournalStore ClaimStore() => new SeatStore(ChosenSeat.Claim(Settings.NodeId));
+    public override void StartWithoutRole(ActorSystem system) => OpenStore(system);
 
     public override Task PrepareAsync(ExtendedActorSystem system, Consensus consensus, IReadOnlyList<string> roles)
     {
@@ -135,4 +133,7 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
         if (await handOverAcceptor().ConfigureAwait(false))
             Keeper!.Farewell = Keeper.Farewell with { IsHandedOver = true };
     }
+
+    protected override IJournalStore OpenStore(ActorSystem system) =>
+        JournalExtension.Get(system, () => new SeatStore(ChosenSeat.Claim(Settings.NodeId))).Store;
 }

@@ -91,10 +91,7 @@ internal abstract class NodeSetup(Config config)
     }
 
     /// <exception cref="JournalException">The journal cannot be used.</exception>
-    public IJournalStore OpenJournal(ActorSystem system) => Store = JournalExtension.Get(system).Store;
-
-    /// <summary>The store that <see cref="Identify"/> has opened; null for none. Akka may start the plugin before the node.</summary>
-    public virtual IJournalStore? ClaimStore() => null;
+    public IJournalStore OpenJournal(ActorSystem system) => Store = OpenStore(system);
 
     /// <summary>Completes when the roles may read their journals, which have these persistence ids.</summary>
     public virtual Task PrepareAsync(ExtendedActorSystem system, Consensus consensus, IReadOnlyList<string> roles) => Task.CompletedTask;
@@ -172,4 +169,6 @@ internal abstract class NodeSetup(Config config)
     /// <summary>The last step of a stop on a node that does not vote, after its coordinator has handed over its transactions.</summary>
     /// <param name="handOverAcceptor">Hands over those of its acceptor too, and returns whether that succeeded.</param>
     public virtual Task LeaveAsync(Func<Task<bool>> handOverAcceptor) => Task.CompletedTask;
+
+    protected virtual IJournalStore OpenStore(ActorSystem system) => JournalExtension.Get(system).Store;
 }
