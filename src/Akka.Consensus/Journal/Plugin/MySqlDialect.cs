@@ -1,0 +1,49 @@
+using System.Data.Common;
+using Akka.Consensus.Journal.Postgres;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>MySQL and MariaDB.</summary>
+internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
+{
+    public override string VoterPool => "Minimum Pool Size=0;Connection Reset=false" + (hasApplicationName ? $";{Application}" : "");
+
+    public override string Quote(string name) => $"`{name}`";
+
+    // A schema is a database here, and linq2db ignores the name.
+    public override string NameOf(JournalNames table) => Quote(table.Table);
+
+    public override string FindTable(JournalNames table) => $"SELECT 1 FROM information_schema.tables WHERE {Is(table)}";
+
+    // A key on the first characters of a column would refuse rows of other persistence ids.
+    public override string ListUniqueColumns(JournalNames table) => $"""
+        SELECT CAST(index_name AS CHAR), CAST(IF(sub_part IS NULL, coalesce(column_name, ''), '') AS CHAR)
+        FROM information_schema.statistics WHERE {Is(table)} AND non_unique = 0
+        """;
+
+    public override string? FindLoss(DbConnection connection)
+    {
+        if (Text(connection, "SELECT @@read_only") is not ("0" or "OFF"))
+            return $"is read-only, as a replica is. {UsePrimary}";
+
+        // MariaDB's 3 syncs more often than 1.
+        var flush = Text(connection, "SELECT @@innodb_flush_log_at_trx_commit");
+        return flush is "1" or "3" ? null
+            : $"must sync every commit, but innodb_flush_log_at_trx_commit is {flush}. Set it to 1 in the server's configuration.";
+    }
+
+    public override string? FindTableFault(DbConnection connection, JournalNames table) => Text(connection,
+        $"SELECT engine FROM information_schema.tables WHERE {Is(table)} AND engine <> 'InnoDB'") is { } engine
+        ? $"has the engine {engine}, but a voter needs InnoDB's transactions. Change it: ALTER TABLE {NameOf(table)} ENGINE = InnoDB"
+        : null;
+
+    // Only MariaDB has these variables.
+    public override string? FindRisk(DbConnection connection) =>
+        connection.Rows<string, string>("SHOW VARIABLES WHERE variable_name IN "
+            + "('idle_transaction_timeout', 'idle_write_transaction_timeout')") is [(_, "0"), (_, "0")]
+            ? "never ends an idle transaction. If a host is lost during a write, its open transaction can block the next holder of its "
+            + "seat for hours. Set idle_write_transaction_timeout in the server's configuration, for example to 30."
+            : null;
+
+    private static string Is(JournalNames table) => $"table_schema = DATABASE() AND table_name = {Literal(table.Table)}";
+}

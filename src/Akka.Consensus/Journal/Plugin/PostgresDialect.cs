@@ -1,0 +1,37 @@
+using System.Data.Common;
+using System.Text;
+using Akka.Consensus.Journal.Postgres;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>PostgreSQL, through Npgsql.</summary>
+internal sealed class PostgresDialect : PluginDialect
+{
+    public override string VoterPool => $"{Application};Minimum Pool Size=0;No Reset On Close=true";
+
+    public override string FindTable(JournalNames table) => $"SELECT to_regclass({Literal(NameOf(table))})::text";
+
+    public override string ListUniqueColumns(JournalNames table) => $"""
+        SELECT i.indexrelid::text, coalesce(a.attname::text, '')
+        FROM pg_index i CROSS JOIN generate_series(0, i.indnkeyatts - 1) part
+        LEFT JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[part]
+        WHERE i.indrelid = to_regclass({Literal(NameOf(table))}) AND i.indisunique AND i.indisvalid AND i.indpred IS NULL
+        """;
+
+    public override string? FindLoss(DbConnection connection) => PostgresChecks.FindLoss(connection);
+
+    public override string? FindTableFault(DbConnection connection, JournalNames table) =>
+        Text(connection, $"SELECT relpersistence::text FROM pg_class WHERE oid = to_regclass({Literal(NameOf(table))})") is "u"
+            ? $"is unlogged, so a crash of the server empties it. Change that: ALTER TABLE {NameOf(table)} SET LOGGED"
+            : null;
+
+    // The uncommitted row of a paused process would block its successor's row.
+    public override string GuardedConnection(string connectionString)
+    {
+        var given = new DbConnectionStringBuilder { ConnectionString = connectionString }.TryGetValue("Options", out var options)
+            ? options : Environment.GetEnvironmentVariable("PGOPTIONS");
+        var guarded = new StringBuilder(connectionString);
+        DbConnectionStringBuilder.AppendKeyValuePair(guarded, "Options", $"{given} -c idle_in_transaction_session_timeout=10s".Trim());
+        return guarded.ToString();
+    }
+}

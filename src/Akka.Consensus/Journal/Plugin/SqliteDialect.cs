@@ -1,0 +1,35 @@
+using System.Data.Common;
+using Akka.Consensus.Journal.Postgres;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>SQLite, through Microsoft.Data.Sqlite.</summary>
+internal sealed class SqliteDialect : PluginDialect
+{
+    private const long SynchronousFull = 2;
+
+    // The driver has a pool for each spelling of a connection string.
+    public override string VoterPool => "";
+
+    // A pooled connection would keep the file open.
+    public override string CheckSuffix => ";Pooling=false";
+
+    // SQLite has no schemas, and linq2db ignores the name.
+    public override string NameOf(JournalNames table) => Quote(table.Table);
+
+    public override string FindTable(JournalNames table) => $"SELECT 1 FROM pragma_table_info({Literal(table.Table)})";
+
+    public override string ListUniqueColumns(JournalNames table) => $"""
+        SELECT i.name, coalesce(c.name, '') FROM pragma_index_list({Literal(table.Table)}) i, pragma_index_info(i.name) c
+        WHERE i."unique" AND NOT i.partial
+        """;
+
+    // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
+    public override string? FindLoss(DbConnection connection)
+    {
+        var (mode, synchronous) = (connection.Query("PRAGMA journal_mode=WAL"), connection.Query("PRAGMA synchronous"));
+        return mode is "wal" && synchronous is long and >= SynchronousFull ? null
+            : $"must be a file that syncs every commit, but its journal_mode is '{mode}' and synchronous is {synchronous}. Name a file "
+            + "on a local disk in its connection-string.";
+    }
+}
