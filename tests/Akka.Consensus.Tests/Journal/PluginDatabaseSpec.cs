@@ -26,7 +26,7 @@ public abstract class PluginDatabaseSpec
     public void A_table_without_the_unique_index_should_be_refused_with_a_statement_that_creates_it()
     {
         var database = Database();
-        Assert.Contains("does not exist", Refusal(database.RequireUniqueIndex), StringComparison.Ordinal);
+        Assert.Contains("does not exist", Assert.Throws<IOException>(database.RequireUniqueIndex).Message, StringComparison.Ordinal);
         Execute($"{Table}; CREATE UNIQUE INDEX wide ON events (who, nr, place); CREATE INDEX plain ON events (who, nr)");
 
         Execute(Refusal(database.RequireUniqueIndex).Split("Create it: ")[1]);
@@ -88,9 +88,18 @@ public abstract class PluginDatabaseSpec
         Assert.All(calls, call => Assert.DoesNotContain("secret", Assert.Throws<IOException>(call).ToString(), StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("Password=a;secret=b")]
+    [InlineData("Pwd=xyz;;secret;Port=1")]
+    [InlineData("Port=1 Password=secret")]
+    [InlineData("postgres://shop:secret@localhost/shop?sslmode=require")]
+    public void An_invalid_connection_string_should_be_refused_without_quoting_a_password(string connection) =>
+        Assert.DoesNotContain("secret", Assert.Throws<ConsensusConfigurationException>(Database(connection).RequireDurable).ToString(),
+            StringComparison.Ordinal);
+
     [Fact]
-    public void An_invalid_connection_string_should_be_refused_without_quoting_it() => Assert.DoesNotContain("secret",
-        Assert.Throws<ConsensusConfigurationException>(Database("Password=a;secret=b").RequireDurable).ToString(),
+    public void An_unknown_option_should_be_refused_by_name() => Assert.Contains("colour",
+        Assert.Throws<ConsensusConfigurationException>(Database($"colour=red;{Connection};Password=secret").RequireDurable).Message,
         StringComparison.Ordinal);
 
     protected static string Refusal(Action check) => Assert.Throws<JournalException>(check).Message;

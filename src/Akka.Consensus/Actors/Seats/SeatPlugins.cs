@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Event;
+using Akka.Persistence;
 
 namespace Akka.Consensus.Actors.Seats;
 
@@ -15,14 +16,13 @@ internal sealed class SeatPlugins : IDisposable
 {
     private const string Local = """
         akka {
-          loglevel = OFF
+          loggers = []
+          loglevel = ERROR
           stdout-loglevel = OFF
           scheduler.tick-duration = 100ms
           coordinated-shutdown { run-by-clr-shutdown-hook = off, run-by-actor-system-terminate = off }
         }
         """;
-
-    private static readonly PluginSections Initializers = new("akka.consensus-plugins.new-journal", "akka.consensus-plugins.new-snapshots");
 
     // These may name classes, dispatchers or serializers that only the application's ActorSystem has.
     private static readonly string[] OfApplication =
@@ -45,7 +45,7 @@ internal sealed class SeatPlugins : IDisposable
         _snapshots = SectionOf(config, ids.SnapshotsId, PluginSections.SnapshotsClass, "snapshot-plugin-id");
         (Name, _setup, _prefix) = (ids.JournalId, setup, $"{PluginDatabase.Prefix}{group}/");
         Database = PluginDatabase.Of(_journal, setup);
-        _system = (ExtendedActorSystem)ActorSystem.Create("consensus-seat", setup.And(BootstrapSetup.Create().WithConfig(Local)));
+        _system = CreateSystem();
     }
 
     /// <summary>The id of the application's journal plugin.</summary>
@@ -59,10 +59,10 @@ internal sealed class SeatPlugins : IDisposable
 
     public StatementInterceptor? Interceptor => _setup.Get<StatementInterceptor>().Value;
 
-    private Persistence.PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
+    private PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
 
     /// <summary>Checks the databases, and creates their tables if the application's plugins would. Call it until it succeeds.</summary>
-    /// <exception cref="IOException">A database cannot be reached.</exception>
+    /// <exception cref="IOException">A database cannot be reached, or a table or a right is missing.</exception>
     /// <exception cref="TimeoutException">A plugin does not respond.</exception>
     /// <exception cref="JournalException">A database could lose a vote.</exception>
     public void Prepare()
@@ -71,11 +71,13 @@ internal sealed class SeatPlugins : IDisposable
         Database.RequireDurable();
         snapshots.RequireDurable();
         Risk = Database.FindRisk();
-        Add(_journal, Database, PluginSections.Own.JournalId, Initializers.JournalId);
-        Add(_snapshots, snapshots, PluginSections.Own.SnapshotsId, Initializers.SnapshotsId);
-        EnsureTable(_journal, Database.RequireUniqueIndex,
-            () => Use(Plugins.JournalFor(Initializers.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#")));
-        EnsureTable(_snapshots, () => ReadSnapshot(PluginSections.Own.SnapshotsId), () => ReadSnapshot(Initializers.SnapshotsId));
+        var own = PluginSections.Own;
+        Add(_journal, Database, own.JournalId);
+        Add(_snapshots, snapshots, own.SnapshotsId);
+        EnsureTable(_journal, Database.RequireUniqueIndex, () => CreateTables(own.JournalId, Database.Owner,
+            plugins => plugins.JournalFor(own.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#")));
+        EnsureTable(_snapshots, RequireSnapshotTable, () => CreateTables(own.SnapshotsId, snapshots.Owner,
+            plugins => plugins.SnapshotStoreFor(own.SnapshotsId), thread => new PluginSnapshots(thread, _prefix).Latest("#")));
     }
 
     /// <summary>Starts a thread that uses the journal plugin. Close it before this is disposed.</summary>
@@ -114,7 +116,10 @@ internal sealed class SeatPlugins : IDisposable
         }
     }
 
-    private void Add(Config section, PluginDatabase database, string id, string initializer)
+    private ExtendedActorSystem CreateSystem() =>
+        (ExtendedActorSystem)ActorSystem.Create("consensus-seat", _setup.And(BootstrapSetup.Create().WithConfig(Local)));
+
+    private void Add(Config section, PluginDatabase database, string id)
     {
         if (_system.Settings.Config.HasPath(id))
             return;
@@ -125,22 +130,30 @@ internal sealed class SeatPlugins : IDisposable
             && connection?.Contains("shared", StringComparison.OrdinalIgnoreCase) == false;
         var changes = $"read-isolation-level = {(isPrivateSqlite ? "read-uncommitted" : "read-committed")}\n"
             + (connection is null ? "" : $"connection-string = {SettingValues.Quoted(connection)}\n");
-        _system.Settings.InjectTopLevelFallback(PluginSections.Copy(section, id, changes, OfApplication)
-            .WithFallback(PluginSections.Copy(section, initializer, $"{changes}auto-initialize = on", OfApplication)));
+        _system.Settings.InjectTopLevelFallback(PluginSections.Copy(section, id, changes, OfApplication));
     }
 
-    private void ReadSnapshot(string id) => Use(Plugins.SnapshotStoreFor(id), thread => new PluginSnapshots(thread, _prefix).Latest("#"));
-
-    private void Use(IActorRef plugin, Action<PluginThread> ask)
+    private void CreateTables(string id, string owner, Func<PersistenceExtension, IActorRef> start, Action<PluginThread> ask)
     {
-        var thread = new PluginThread("akka.consensus.seat-check", _system, plugin);
+        var system = CreateSystem();
+        system.Settings.InjectTopLevelFallback(PluginSections.Copy(_system.Settings.Config.GetConfig(id), id, "auto-initialize = on"));
+        TableCreation.Run(system, owner, () => start(Persistence.Persistence.Instance.Apply(system)), ask);
+    }
+
+    private void RequireSnapshotTable()
+    {
+        var snapshots = OpenSnapshots();
         try
         {
-            ask(thread);
+            snapshots.Latest("#");
+        }
+        catch (IOException failure)
+        {
+            throw new IOException($"The table of the snapshot plugin cannot be read ({ConnectionMistakes.WordsOf(failure)}).", failure);
         }
         finally
         {
-            thread.Close();
+            snapshots.Thread.Close();
         }
     }
 }

@@ -11,10 +11,9 @@ namespace Akka.Consensus.Actors.Seats;
 internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(15);
 
     private readonly TimeSpan _begunAt = Clock.Now;
-    private TimeSpan _reportAt = Clock.Now + ReportInterval;
+    private readonly StartReports _reports = new();
 
     // A database may start together with its application. After that, the supervisor's restart makes the fault more visible.
     private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.Seats.Times.TakeoverWait.TotalSeconds));
@@ -54,7 +53,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
         {
             while (TryPrepare() is { } problem)
             {
-                Report(problem);
+                Report(problem, isFailure: true);
                 Thread.Sleep(RetryInterval);
             }
 
@@ -65,7 +64,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
             };
             keeper = new KeeperThread(plugins, times, settings.DataDirectory, settings.Group);
             while (Task.WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
-                Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result);
+                Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
             return keeper;
         }
         catch
@@ -107,13 +106,12 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
         }
     }
 
-    private void Report(string? problem)
+    private void Report(string? problem, bool isFailure)
     {
-        if (Clock.Now - _begunAt > Limit)
+        var elapsed = Clock.Now - _begunAt;
+        if (elapsed > Limit)
             throw new JournalException($"This process has found no seat in {Limit.TotalSeconds:0} s. {problem}");
-        if (Clock.Now < _reportAt)
-            return;
-        _reportAt = Clock.Now + ReportInterval;
-        plugins.Warn($"This process has no seat yet, and keeps trying for {(Limit - (Clock.Now - _begunAt)).TotalSeconds:0} s. {problem}");
+        if (_reports.TryReport(elapsed, problem, isFailure))
+            plugins.Warn($"This process has no seat yet, and keeps trying for {(Limit - elapsed).TotalSeconds:0} s. {problem}");
     }
 }

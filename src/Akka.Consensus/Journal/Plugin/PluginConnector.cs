@@ -44,40 +44,41 @@ internal sealed class PluginConnector
     /// <param name="connectionString">Null for the <c>DataOptions</c>.</param>
     /// <param name="use">Runs statements.</param>
     /// <exception cref="IOException">The database cannot be reached, or a statement has failed.</exception>
-    /// <exception cref="ConsensusConfigurationException">The driver is missing, or cannot parse the connection string.</exception>
+    /// <exception cref="ConsensusConfigurationException">The provider, the driver or the connection string cannot work.</exception>
     public T Use<T>(string? connectionString, Func<DbConnection, T> use)
     {
+        var isOpen = false;
         try
         {
             var type = Load("LinqToDB.Data.DataConnection, linq2db");
-            object[] arguments = connectionString is null ? [_dataOptions!] : [LinqName(Provider), connectionString];
+            object[] arguments = [connectionString is null ? _dataOptions! : OptionsFor(connectionString)];
             using var owner = (IDisposable)Activator.CreateInstance(type, Direct, binder: null, arguments, culture: null)!;
 
             // linq2db 5 has only the property.
-            var open = type.GetMethod("OpenDbConnection", Type.EmptyTypes) ?? type.GetProperty("Connection")!.GetMethod!;
-            return use((DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!);
+            var open = type.GetMethod("OpenDbConnection", Type.EmptyTypes) ?? type.GetProperty("Connection")?.GetMethod
+                ?? throw new MissingMethodException(type.Name, "OpenDbConnection");
+            var connection = (DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!;
+            isOpen = true;
+            return use(connection);
         }
-        catch (Exception failure)
+        catch (Exception failure) when (failure is not ConsensusConfigurationException)
         {
             // linq2db itself loads the driver by reflection.
-            throw Explain(failure is TargetInvocationException { InnerException: { } cause } ? cause : failure);
+            var cause = failure is TargetInvocationException { InnerException: { } inner } ? inner : failure;
+            if (!isOpen && ConnectionMistakes.Find(cause, Owner, Provider, ConnectionString) is { } mistake)
+                throw new ConsensusConfigurationException(mistake);
+            throw new IOException($"The database of {Owner} cannot be used ({ConnectionMistakes.WordsOf(cause)}).", cause);
         }
     }
 
-    private Exception Explain(Exception failure)
+    /// <summary>Builds <c>DataOptions</c> by the same call as the plugin, so that it works with the same versions of linq2db.</summary>
+    private object OptionsFor(string connectionString)
     {
-        var said = failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
-        return failure switch
-        {
-            ConsensusConfigurationException => failure,
-
-            // The driver's message is left out, because it may quote a password.
-            ArgumentException or FormatException =>
-                new ConsensusConfigurationException($"The connection string of {Owner} cannot be parsed by the driver of '{Provider}'."),
-            InvalidOperationException or FileNotFoundException when said.Contains("assembly", StringComparison.OrdinalIgnoreCase) =>
-                new ConsensusConfigurationException($"The driver of '{Provider}' is missing ({said}). Reference its package."),
-            _ => new IOException($"The database of {Owner} cannot be used ({said}).", failure),
-        };
+        const string Name = "UseConnectionString";
+        var (options, extensions) = (Load("LinqToDB.DataOptions, linq2db"), Load("LinqToDB.DataOptionsExtensions, linq2db"));
+        var configure = extensions.GetMethod(Name, [options, typeof(string), typeof(string)])
+            ?? throw new MissingMethodException(extensions.Name, Name);
+        return configure.Invoke(null, [Activator.CreateInstance(options), LinqName(Provider), connectionString])!;
     }
 
     // The plugin accepts these names of linq2db 5, which linq2db 6 has dropped.

@@ -20,8 +20,11 @@ internal sealed class PluginDatabase
 
     private PluginDatabase(PluginConnector connector) => (_connector, _dialect) = (connector, PluginDialect.Find(connector.Provider));
 
+    /// <inheritdoc cref="PluginConnector.Owner"/>
+    public string Owner => _connector.Owner;
+
     private PluginDialect Dialect => _dialect ?? throw new ConsensusConfigurationException(
-        $"The provider-name of {_connector.Owner} is '{_connector.Provider}'. A voter needs PostgreSQL, SqlServer, MySql, MySqlConnector "
+        $"The provider-name of {Owner} is '{_connector.Provider}'. A voter needs PostgreSQL, SqlServer, MySql, MySqlConnector "
         + "or SQLite.MS, because it cannot tell whether other databases sync each commit.");
 
     /// <summary>Reads a plugin's settings, without connecting.</summary>
@@ -35,16 +38,23 @@ internal sealed class PluginDatabase
     public void RequireDurable()
     {
         if (Use(Dialect.FindLoss) is { } problem)
-            throw new JournalException($"The database of {_connector.Owner} {problem}");
+            throw new JournalException($"The database of {Owner} {problem}");
     }
 
     /// <summary>Refuses a journal table that would accept a second row with the same number, or half of a write.</summary>
-    /// <exception cref="JournalException">The table is missing, lacks the unique index, or has no transactions.</exception>
+    /// <exception cref="JournalException">The table lacks the unique index, or has no transactions.</exception>
+    /// <exception cref="IOException">The table is missing. A migration that runs beside the application may still create it.</exception>
     public void RequireUniqueIndex()
     {
         var table = JournalNames.Of(_connector.Settings);
+        if (Use(connection => connection.Query(Dialect.FindTable(table))) is null)
+        {
+            throw new IOException($"The table {Dialect.NameOf(table)} of {Owner} does not exist, or this user may not see it. "
+                + "Create it, or turn on the plugin's auto-initialize.");
+        }
+
         if (Use(connection => FindFault(connection, table)) is { } problem)
-            throw new JournalException($"The table {Dialect.NameOf(table)} of {_connector.Owner} {problem}");
+            throw new JournalException($"The table {Dialect.NameOf(table)} of {Owner} {problem}");
     }
 
     /// <summary>Whether the journal has a row whose persistence id begins with this text, which begins with <see cref="Prefix"/>.</summary>
@@ -69,17 +79,15 @@ internal sealed class PluginDatabase
             return null;
 
         // Of two values for a key, each driver takes the last.
-        var plain = $"{given};{Dialect.VoterPool}";
+        var plain = $"{Dialect.Adapt(given)};{Dialect.VoterPool}";
         return _connector.Use(plain, _ => Dialect.GuardedConnection(plain)) is { } guarded && Accepts(guarded) ? guarded : plain;
     }
 
     /// <summary>Advice about a setting that can prolong an outage; null if there is none.</summary>
-    public string? FindRisk() => Use(Dialect.FindRisk) is { } risk ? $"The database of {_connector.Owner} {risk}" : null;
+    public string? FindRisk() => Use(Dialect.FindRisk) is { } risk ? $"The database of {Owner} {risk}" : null;
 
     private string? FindFault(DbConnection connection, JournalNames table)
     {
-        if (connection.Query(Dialect.FindTable(table)) is null)
-            return "does not exist. Create it, or turn on the plugin's auto-initialize.";
         string[] key = [table.PersistenceId, table.SequenceNumber];
         var isUnique = connection.Rows<string, string>(Dialect.ListUniqueColumns(table)).GroupBy(row => row.First, row => row.Second)
             .Any(index => index.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(key));
@@ -95,12 +103,13 @@ internal sealed class PluginDatabase
         {
             return _connector.Use(connectionString, _ => true);
         }
-        catch (IOException failure) when (failure.InnerException is DbException { SqlState: not null, IsTransient: false })
+        catch (Exception failure) when (failure is ConsensusConfigurationException
+            or IOException { InnerException: DbException { SqlState: not null, IsTransient: false } })
         {
             return false;
         }
     }
 
     private T Use<T>(Func<DbConnection, T> use) =>
-        _connector.Use(_connector.ConnectionString is { } given ? given + Dialect.CheckSuffix : null, use);
+        _connector.Use(_connector.ConnectionString is { } given ? Dialect.Adapt(given) + Dialect.CheckSuffix : null, use);
 }

@@ -33,6 +33,9 @@ internal abstract class PluginDialect
 
     public virtual string NameOf(JournalNames table) => (table.Schema is null ? "" : $"{Quote(table.Schema)}.") + Quote(table.Table);
 
+    /// <summary>The application's connection string, without what keeps blocking statements from running.</summary>
+    public virtual string Adapt(string connectionString) => connectionString;
+
     /// <summary>A query that has a value only if the table exists.</summary>
     public abstract string FindTable(JournalNames table);
 

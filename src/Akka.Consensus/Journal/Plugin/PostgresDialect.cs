@@ -9,6 +9,11 @@ internal sealed class PostgresDialect : PluginDialect
 {
     public override string VoterPool => $"{Application};Minimum Pool Size=0;No Reset On Close=true";
 
+    // Npgsql multiplexes only asynchronous statements, and refuses the others. The key is not added blindly, since a driver may drop it.
+    public override string Adapt(string connectionString) => connectionString.Contains("Multiplexing", StringComparison.OrdinalIgnoreCase)
+        ? $"{connectionString};Multiplexing=false"
+        : connectionString;
+
     public override string FindTable(JournalNames table) => $"SELECT to_regclass({Literal(NameOf(table))})::text";
 
     public override string ListUniqueColumns(JournalNames table) => $"""

@@ -1,0 +1,21 @@
+using Akka.Consensus.Actors.Seats;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Seats;
+
+public sealed class StartReportsSpec
+{
+    [Fact]
+    public void A_lasting_failure_should_be_logged_within_seconds_and_so_should_the_next_one() =>
+        Assert.Equal([2, 17, 20, 35], Reported(second => (second < 20 ? "no connection" : "no right", true)));
+
+    [Fact]
+    public void A_wait_or_a_lost_race_should_be_logged_only_at_intervals() =>
+        Assert.Equal([15, 30], Reported(second => second % 4 == 0 ? ("duplicate key", true) : ("a voter is unresponsive", false)));
+
+    private static List<int> Reported(Func<int, (string Problem, bool IsFailure)> at)
+    {
+        var reports = new StartReports();
+        return [.. Enumerable.Range(0, 40).Where(s => reports.TryReport(TimeSpan.FromSeconds(s), at(s).Problem, at(s).IsFailure))];
+    }
+}
