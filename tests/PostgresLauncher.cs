@@ -27,11 +27,31 @@ internal sealed class PostgresLauncher(string folder)
     /// <param name="settings">Lines of postgresql.conf.</param>
     public void Create(params string[] settings)
     {
-        if (SwitchesUser)
-            Execute("chown", [SystemUser, folder]);
+        GiveFolderToServer();
         Run("initdb", ["-D", Data, "-U", "postgres", "-A", "trust", "--no-sync", .. InitOptions]);
         File.AppendAllLines(Path.Combine(Data, "pg_hba.conf"), ["host all all samenet trust"]);
         File.AppendAllLines(Path.Combine(Data, "postgresql.conf"), ["listen_addresses = ''", "unix_socket_directories = ''", .. settings]);
+        Start();
+    }
+
+    /// <summary>Replaces the data directory with a copy of a running server, and starts as its streaming standby.</summary>
+    /// <param name="primary">The other server, in the syntax of <c>primary_conninfo</c>.</param>
+    /// <param name="settings">The lines of postgresql.conf that differ from the other server's.</param>
+    public void CreateStandby(string primary, params string[] settings)
+    {
+        Kill();
+        if (Directory.Exists(Data))
+            Directory.Delete(Data, recursive: true);
+        GiveFolderToServer();
+        Run("pg_basebackup", "-D", Data, "-d", primary, "--write-recovery-conf", "--checkpoint=fast", "--no-sync", "--no-manifest");
+        File.AppendAllLines(Path.Combine(Data, "postgresql.conf"), settings);
+        Start();
+    }
+
+    /// <summary>Starts a stopped server as a standby, with the data that it has.</summary>
+    public void StartAsStandby()
+    {
+        File.WriteAllText(Path.Combine(Data, "standby.signal"), "");
         Start();
     }
 
@@ -72,6 +92,12 @@ internal sealed class PostgresLauncher(string folder)
         var file = OperatingSystem.IsWindows() ? $"{program}.exe" : program;
         return folders.Select(each => Path.Combine(each, file)).FirstOrDefault(File.Exists)
             ?? throw new InvalidOperationException($"PostgreSQL was not found. Put {program} on PATH, or its folder in {FolderVariable}.");
+    }
+
+    private void GiveFolderToServer()
+    {
+        if (SwitchesUser)
+            Execute("chown", [SystemUser, folder]);
     }
 
     private void Control(params string[] arguments) => Run("pg_ctl", [.. arguments, "-D", Data, "--wait", "--timeout=90", "--silent"]);
