@@ -11,9 +11,9 @@ namespace Akka.Consensus.Journal.Postgres;
 internal sealed class PostgresDatabase
 {
     // A machine that loses power in the middle of a batch leaves a transaction open. By default the server would keep its locks for two
-    // hours, and the voter could not start again.
+    // hours, and the voter could not start again. CommitWatch needs the server's warnings.
     private const string JournalOptions = "-c synchronous_commit=on -c idle_in_transaction_session_timeout=20s "
-        + "-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=4";
+        + "-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=4 -c client_min_messages=warning";
 
     private readonly DbProviderFactory _npgsql;
     private readonly DbConnectionStringBuilder _given;

@@ -24,8 +24,10 @@ internal static class PostgresFailures
         if (IsDamage(failure))
             return JournalFailures.Damaged(database, failure.Message.TrimEnd('.'), failure);
         var said = failure.Message.TrimEnd('.').ReplaceLineEndings(" ");
-        return new JournalException($"The journal '{database}' cannot be used ({said}). {Advice((failure as DbException)?.SqlState)}",
-            failure);
+        var advice = failure is CancelledCommitException
+            ? "Check in pg_stat_replication that the standby is connected. If it was promoted, connect the voter to the new primary."
+            : Advice((failure as DbException)?.SqlState);
+        return new JournalException($"The journal '{database}' cannot be used ({said}). {advice}", failure);
     }
 
     private static string Advice(string? state) => state switch

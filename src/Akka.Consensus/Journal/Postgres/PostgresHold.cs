@@ -10,7 +10,8 @@ namespace Akka.Consensus.Journal.Postgres;
 /// A session can end while its process is running, for example after a server restart or a network failure. Then another process may take
 /// the lock. It writes its name into the row at once. If its predecessor did not release the database, it waits for
 /// <see cref="JournalHold.TakeOverWait"/> before it reads anything. Every holder checks the row each second. If it has not seen its own
-/// name there for <see cref="JournalHold.Validity"/>, nothing leaves the process.
+/// name there for <see cref="JournalHold.Validity"/>, nothing leaves the process. The check is a commit: after a failover, a standby or the
+/// former primary would show that name forever, while another process holds the new primary.
 /// </remarks>
 internal sealed class PostgresHold : IDisposable
 {
@@ -23,6 +24,10 @@ internal sealed class PostgresHold : IDisposable
     // With these settings the server detects a dead client within half a minute; its default is two hours.
     private const string EnableTcpKeepAlive = "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4";
 
+    // CommitWatch needs both, and the server's defaults can change while a voter runs. The start sets them only after it has
+    // checked those defaults.
+    private const string WaitForStandby = "SET synchronous_commit = on; SET client_min_messages = warning";
+
     private static readonly string Locker = $"""
         SELECT a.pid, a.application_name FROM pg_locks l JOIN pg_stat_activity a USING (pid)
         WHERE l.locktype = 'advisory' AND l.granted AND l.classid = 0 AND l.objid = {Key} AND l.objsubid = 1
@@ -32,6 +37,7 @@ internal sealed class PostgresHold : IDisposable
     private readonly PostgresDatabase _database;
     private readonly string _self;
     private readonly PeriodicTimer _timer = new(JournalHold.ConfirmInterval);
+    private readonly CommitWatch _commits = new();
     private Task _watching = Task.CompletedTask;
     private bool _isOurs;
 
@@ -60,7 +66,7 @@ internal sealed class PostgresHold : IDisposable
     public static PostgresHold Acquire(PostgresDatabase database)
     {
         var self = $"akka-consensus {Guid.NewGuid():N}";
-        return new PostgresHold(database, self, TryLock(database, self, patience: null) ?? throw InUse(database));
+        return new PostgresHold(database, self, TryLock(database, self, patience: null, EnableTcpKeepAlive) ?? throw InUse(database));
     }
 
     /// <summary>
@@ -71,8 +77,10 @@ internal sealed class PostgresHold : IDisposable
     /// <exception cref="DbException">The server is unreachable, or reports an error.</exception>
     public string? TakeOver(string voter)
     {
+        _commits.Watch(Connection).Query(WaitForStandby);
         var asked = JournalHold.Now;
-        var former = PostgresSchema.TakeOver(Connection, voter, _self);
+        string? former = null;
+        _commits.Commit(() => former = PostgresSchema.TakeOver(Connection, voter, _self));
         State.Confirm(asked);
         _watching = Task.Run(WatchAsync);
         if (former is not null)
@@ -100,12 +108,12 @@ internal sealed class PostgresHold : IDisposable
         Connection.Dispose();
     }
 
-    private static DbConnection? TryLock(PostgresDatabase database, string self, int? patience)
+    private static DbConnection? TryLock(PostgresDatabase database, string self, int? patience, string settings)
     {
         var connection = database.Open(self, patience);
         try
         {
-            connection.Query(EnableTcpKeepAlive);
+            connection.Query(settings);
             if (connection.Query("SELECT pg_try_advisory_lock($1)", Key) is true)
                 return connection;
         }
@@ -129,7 +137,7 @@ internal sealed class PostgresHold : IDisposable
         {
             // If the server is unreachable from here, another process may still reach it. So the confirmation expires, and the next turn
             // tries again.
-            if (!Try(() => Confirm(Connection)))
+            if (!Try(Confirm))
                 Try(Regain);
         }
     }
@@ -147,26 +155,26 @@ internal sealed class PostgresHold : IDisposable
         }
     }
 
-    private void Confirm(DbConnection connection)
+    private void Confirm()
     {
         var asked = JournalHold.Now;
-        if (PostgresSchema.Holder(connection, Patience) == _self)
+        if (_commits.ConfirmReads(Patience) == _self)
             State.Confirm(asked);
         else
             State.Lose(InUse(_database));
     }
 
     /// <summary>
-    /// The session has ended: takes the lock again. If the holder row is unchanged, no other process has voted from this database in the
-    /// meantime.
+    /// The session has ended, or its server cannot commit: takes the lock again, perhaps on a new primary. If the holder row is unchanged,
+    /// no other process has voted from this database in the meantime.
     /// </summary>
     private void Regain()
     {
-        if (TryLock(_database, _self, Patience) is { } held)
+        if (TryLock(_database, _self, Patience, $"{EnableTcpKeepAlive}; {WaitForStandby}") is { } held)
         {
             Connection.Dispose();
-            Connection = held;
-            Confirm(held);
+            Connection = _commits.Watch(held);
+            Confirm();
             return;
         }
 

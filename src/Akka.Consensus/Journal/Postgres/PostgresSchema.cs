@@ -100,7 +100,7 @@ internal static class PostgresSchema
         }
 
         connection.Query(HolderColumn);
-        var former = Holder(connection);
+        var former = connection.Query("SELECT holder FROM akka_consensus_voter") as string;
         connection.Query("INSERT INTO akka_consensus_voter (voter, holder) VALUES ($1, $2) ON CONFLICT (voter) DO UPDATE SET holder = "
             + "excluded.holder",
             voter, holder);
@@ -122,9 +122,24 @@ internal static class PostgresSchema
         connection.Query("UPDATE akka_consensus_voter SET voter = $1, holder = holder || ' (replaced)'", voter);
     }
 
-    /// <summary>The process that holds the database; null for none.</summary>
-    public static string? Holder(DbConnection connection, int? seconds = null) =>
-        connection.QueryWithin(seconds, "SELECT holder FROM akka_consensus_voter") as string;
+    /// <summary>Reads the holder in a transaction that writes, so that a standby refuses it, and its commit waits like any other.</summary>
+    /// <remarks>
+    /// A row lock is written to the WAL. Unlike an update, it leaves no dead row for the fence to scan, and the holder's connections do not
+    /// wait for one another.
+    /// </remarks>
+    /// <returns>The process that holds the database; null for none.</returns>
+    public static string? LockHolder(DbConnection connection, int? seconds)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = "SELECT holder FROM akka_consensus_voter FOR SHARE";
+        command.CommandTimeout = seconds ?? command.CommandTimeout;
+        using var reader = command.ExecuteReader();
+        var holder = reader.Read() ? reader[0] as string : null;
+
+        // The commit follows the row. This waits for it, and throws on a timeout, which closing the reader would ignore.
+        reader.NextResult();
+        return holder;
+    }
 
     /// <summary>Releases the database, if this process still holds it.</summary>
     public static void Release(DbConnection connection, string holder, int seconds) =>

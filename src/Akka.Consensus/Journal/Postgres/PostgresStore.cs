@@ -15,6 +15,8 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
     private readonly PostgresDatabase _database;
     private readonly JournalDirectory _directory;
     private readonly PostgresHold _hold;
+    private readonly CommitWatch _journalCommits = new();
+    private readonly CommitWatch _snapshotCommits = new();
 
     private PostgresStore(PostgresDatabase database, JournalDirectory directory, HighWaterMark mark, PostgresHold hold, string? notice)
     {
@@ -32,15 +34,17 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
 
     public IJournalRows Rows => this;
 
-    public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SqlSnapshotTable(system, this);
+    public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) =>
+        new PostgresSnapshotTable(new SqlSnapshotTable(system, this), _snapshotCommits);
 
-    public DbConnection OpenSnapshots() => _database.OpenJournal();
+    public DbConnection OpenSnapshots() => _snapshotCommits.Watch(_database.OpenJournal());
 
     public string? Notice { get; }
 
     public bool HasFormerJournal { get; private init; }
 
-    public IJournalTable OpenTable(ExtendedActorSystem system) => new SqlJournalTable(system, _database.OpenJournal, Fence);
+    public IJournalTable OpenTable(ExtendedActorSystem system) =>
+        new PostgresJournalTable(new SqlJournalTable(system, () => _journalCommits.Watch(_database.OpenJournal()), Fence), _journalCommits);
 
     public JournalHold Hold => _hold.State;
 
