@@ -64,6 +64,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether the seats are in one SQLite file, and not in PostgreSQL.</summary>
     public bool UsesSqlite { get; init; }
 
+    /// <summary>Whether the seats' PostgreSQL server has a synchronous standby, and is behind PgBouncer.</summary>
+    public bool HasStandby { get; init; }
+
     /// <summary>The PostgreSQL database of the seats.</summary>
     public string DatabaseName { get; init; } = "postgres";
 
@@ -91,6 +94,7 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
         : HasStandaloneVoters ? $"standalone voters, TLS, {Clients} members"
         : (HasSeats ? $"seats {Seats}, takeover-wait {TakeoverWait} s" : $"nodes {Voters + Learners}, other members {Clients}")
-            + (UsesSqlite ? ", SQLite" : "") + $", {(HasOurTransport ? "our" : "Akka's")} transport"
+            + (UsesSqlite ? ", SQLite" : "") + (HasStandby ? ", a standby, PgBouncer" : "")
+            + $", {(HasOurTransport ? "our" : "Akka's")} transport"
             + (HasBank ? ", a bank" : "") + (ProvesExits ? ", witness directories" : "") + (HasShortSessions ? ", short sessions" : "");
 }

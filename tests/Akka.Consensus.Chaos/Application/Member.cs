@@ -141,6 +141,10 @@ internal sealed class Member(Layout layout, int index)
         var (connection, provider) = layout.UsesSqlite
             ? ($"Data Source={Layout.SqliteName}", "SQLite.MS")
             : ($"Host={Layout.DatabaseHost};Username=postgres;Database={layout.DatabaseName}", "PostgreSQL");
+
+        // In transaction mode, a reset would reach the session of another client.
+        if (layout.HasStandby)
+            connection += ";No Reset On Close=true";
         if (layout.HasSeats)
             akka.WithSqlPersistence(connection, provider).AddHocon(Ledger.Settings, HoconAddMode.Prepend);
         if (layout.HasShortSessions)

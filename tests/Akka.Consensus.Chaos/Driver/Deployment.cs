@@ -25,6 +25,8 @@ internal sealed class Deployment : IAsyncDisposable
         Witnesses = new Witnesses(layout, Network, folder);
         if (layout.UsesSqlite)
             Sqlite = new SqliteFile(folder);
+        else if (layout.HasStandby)
+            ReplicatedDatabase = new ReplicatedDatabase(folder);
         else if (layout.HasBank || layout.HasSeats)
             Database = new Database(folder, layout);
         if (layout.HasStandaloneVoters)
@@ -41,8 +43,11 @@ internal sealed class Deployment : IAsyncDisposable
 
     public Witnesses Witnesses { get; }
 
-    /// <summary>Null without a bank or seats in PostgreSQL.</summary>
+    /// <summary>Null without a bank or seats on a single PostgreSQL server.</summary>
     public Database? Database { get; }
+
+    /// <summary>Null without a standby.</summary>
+    public ReplicatedDatabase? ReplicatedDatabase { get; }
 
     /// <summary>Null without seats in SQLite.</summary>
     public SqliteFile? Sqlite { get; }
@@ -135,6 +140,7 @@ internal sealed class Deployment : IAsyncDisposable
         }
 
         Database?.Dispose();
+        ReplicatedDatabase?.Dispose();
         Network.Dispose();
     }
 

@@ -24,6 +24,12 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     /// <returns>Whether there was no violation.</returns>
     public async Task<bool> CompareAsync(bool withPlain, int rounds)
     {
+        if (Layout.HasStandby && !Pooler.IsInstalled)
+        {
+            Console.WriteLine($"SKIPPED {Name}: PgBouncer was not found. Install it, or put pgbouncer on PATH.");
+            return true;
+        }
+
         List<KeyValuePair<string, string>> plain = [], ours = [];
         var hasPassed = true;
         for (var round = 0; round < rounds; round++)

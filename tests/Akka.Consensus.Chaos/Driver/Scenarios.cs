@@ -36,6 +36,7 @@ internal static class Scenarios
         .. QuorumScenarios.All,
         .. MigrationScenarios.All,
         .. SeatScenarios.All,
+        .. StandbyScenarios.All,
     ];
 
     private static int Voter(int number) => number % Layout.Voters;

@@ -1,0 +1,42 @@
+using Akka.Consensus.Tests.Postgres;
+
+namespace Akka.Consensus.Chaos.Driver;
+
+/// <summary>A PostgreSQL primary with a synchronous standby, which the members reach only through a pooler.</summary>
+internal sealed class ReplicatedDatabase : IDisposable
+{
+    // The driver has a network namespace of its own.
+    private const int FirstPort = 5433;
+
+    public ReplicatedDatabase(string folder)
+    {
+        Network.Shell("ip link set lo up");
+        Servers = new PostgresPair(LauncherIn("first-server"), LauncherIn("second-server"), FirstPort);
+        Servers.Create();
+        Servers.MakeSynchronous();
+        Pooler = new Pooler(folder, Servers.PrimaryPort);
+
+        PostgresLauncher LauncherIn(string name) =>
+            new(Directory.CreateDirectory(Path.Combine(folder, name)).FullName) { UsesUserNamespace = true };
+    }
+
+    public PostgresPair Servers { get; }
+
+    public Pooler Pooler { get; }
+
+    /// <summary>The number of the journal's rows that the primary shows, and that are newer than all rows of the standby.</summary>
+    public long UnreplicatedRows
+    {
+        get
+        {
+            var replicated = Servers.Execute("postgres", "SELECT max(ordering) FROM journal", Servers.StandbyPort);
+            return (long)Servers.Execute("postgres", $"SELECT count(*) FROM journal WHERE ordering > {replicated}")!;
+        }
+    }
+
+    public void Dispose()
+    {
+        Pooler.Dispose();
+        Servers.Kill();
+    }
+}
