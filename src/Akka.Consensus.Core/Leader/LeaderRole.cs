@@ -50,6 +50,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>The watch of the application's state machines; null if there is none.</summary>
     public MachineSupervisor? Machines { get; } = watches.OfType<MachineSupervisor>().FirstOrDefault();
 
+    /// <inheritdoc cref="SessionMonitor.LongestTimeToLive"/>
+    public TimeSpan LongestSession => watches.OfType<SessionMonitor>().FirstOrDefault()?.LongestTimeToLive ?? TimeSpan.Zero;
+
     /// <summary>Keeps sessions alive while the log makes no progress.</summary>
     public SessionFallback Fallback { private get; init; } = new(settings);
 

@@ -14,6 +14,9 @@ namespace Akka.Consensus.Core.Seats;
 /// <param name="CreatedIn">The row that gave it this id.</param>
 internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedIn)
 {
+    /// <summary>Begins the <see cref="Prefix"/> of each seat.</summary>
+    public const string StreamPrefix = "#seat-";
+
     // The plugin keeps the last row of a stream forever, so the ids of a seat share its streams. Each has a range of their numbers.
     private const int RowBits = 48;
     private const int GenerationsPerStream = 1 << 14;

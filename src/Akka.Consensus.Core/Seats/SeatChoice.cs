@@ -14,31 +14,19 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
     // The removed seats whose journals were searched for transactions, by the row of their last take.
     private readonly Dictionary<long, bool> _hasTransactions = [];
     private TimeSpan? _askedAt;
+    private TimeSpan? _remainsSince;
 
-    /// <summary>Finds out whether the removed seat that would be taken may have unfinished transactions.</summary>
-    public IEnumerable<Statement> Inspect(Outcome outcome)
-    {
-        // A silent holder can still write, until a row has freed its seat.
-        if (FindSpare(view.Table) is not { } seat || !NeedsInspection(seat))
-            yield break;
-        var hasRows = false;
-        foreach (var stream in settings.TransactionStreams)
-        {
-            var highest = new ReadHighest(seat.Prefix + stream);
-            yield return highest;
-            if ((outcome.Failure = highest.Failure) is not null)
-                yield break;
-            hasRows |= highest.Number > seat.RowBase;
-        }
+    /// <summary>Whether seats have rows, but their table is gone. A running holder would have written it again by now.</summary>
+    public bool FindsOnlyRemains => view.Table.Seats.IsEmpty && view.HasWaited(_remainsSince);
 
-        _hasTransactions[seat.TakenIn] = hasRows;
-    }
+    /// <summary>Looks for the rows that the next choice depends on.</summary>
+    public IEnumerable<Statement> Inspect(Outcome outcome) => view.Table.Seats.IsEmpty ? FindRemains(outcome) : FindTransactions(outcome);
 
     /// <summary>The table with this process's next step.</summary>
     public SeatTable Next(SeatTable table)
     {
         if (table.Seats.IsEmpty)
-            return CreateFirstSeat(table);
+            return _remainsSince is null ? CreateFirstSeat(table) : table;
 
         // A voter's seat comes first, because the quorum may depend on it.
         if (table.Needed.FirstOrDefault(seat => seat.IsFree && IsOpen(seat)) is { } free)
@@ -71,6 +59,28 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
     {
         var mayDiscard = spare.IsRemoved && (spare.IsHandedOver || spare.IsDamaged || !_hasTransactions[spare.TakenIn]);
         return mayDiscard ? spare.Renewed(process, row) : spare;
+    }
+
+    /// <summary>Rule 7. A new group beside the rows of seats would silently lack their state.</summary>
+    protected virtual IEnumerable<Statement> FindRemains(Outcome outcome)
+    {
+        var search = new FindSeatRows();
+        yield return search;
+        if (!outcome.Fails(search))
+            _remainsSince = search.IsFound ? _remainsSince ?? view.Now : null;
+    }
+
+    /// <summary>Finds out whether the removed seat that would be taken may have unfinished transactions.</summary>
+    private IEnumerable<Statement> FindTransactions(Outcome outcome)
+    {
+        // A silent holder can still write, until a row has freed its seat.
+        if (FindSpare(view.Table) is not { } seat || !NeedsInspection(seat))
+            yield break;
+        RowRange[] ranges = [.. settings.TransactionStreams.Select(stream => RowRange.After(seat.Prefix + stream, seat.RowBase))];
+        foreach (var statement in view.Verify(ranges, outcome))
+            yield return statement;
+        if (!outcome.HasFailed)
+            _hasTransactions[seat.TakenIn] = Array.Exists(ranges, range => range.Highest > 0);
     }
 
     private SeatTable CreateFirstSeat(SeatTable table)

@@ -21,24 +21,28 @@ internal readonly record struct Farewell(bool IsHandedOver = false, bool IsRemov
 /// <summary>
 /// One process's part in the protocol of seats: it takes a seat, confirms it, and releases it. The rules are numbered as in
 /// docs/internals/protocols.md. A <see cref="SeatKeeper"/> repeats <see cref="Step"/>. The procedures of a
-/// <see cref="DatabaseJournal"/> may run between its statements.
+/// <see cref="SeatJournal"/> may run between its statements.
 /// </summary>
 /// <remarks>
-/// An insert proves nothing, because the number of a deleted row is free again. Each phase begins with a read of the last row.
+/// An insert proves nothing, because the number of a deleted row is free again. Each phase begins with a check on the primary.
 /// </remarks>
 /// <param name="process">A random number other than 0 that identifies this process.</param>
 /// <param name="settings">The times.</param>
 /// <param name="view">Reads the table.</param>
 /// <param name="choice">Chooses the seat.</param>
-/// <param name="rows">Checks the seat's journal after a failure.</param>
-internal class SeatHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowCheck rows)
+/// <param name="repair">Checks the seat's rows.</param>
+/// <param name="losses">Decides what follows if rows are missing.</param>
+internal class SeatHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowRepair repair, LossResponse losses)
 {
     private readonly SeatUpkeep _upkeep = new(settings, view);
     private TimeSpan? _challengeAt;
 
+    // The row of the table since which the node may read its journal.
+    private long? _openedIn;
+
     public SeatView View => view;
 
-    public RowCheck Rows => rows;
+    public RowRepair Repair => repair;
 
     /// <summary>Set by the shell.</summary>
     public NodeStatus Node { get; set; } = NodeStatus.Starting;
@@ -49,7 +53,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public Seat? Seat { get; private set; }
 
     /// <summary>Rule 2: the node may read its journal. Every write of a former holder that counted is there.</summary>
-    public virtual bool MayOpenJournal => Phase == SeatPhase.Held;
+    public virtual bool MayOpenJournal => Phase == SeatPhase.Held && _openedIn is not null;
 
     /// <summary>Rule 4: until this time, messages may leave the node.</summary>
     public TimeSpan HeldUntil { get; private set; } = TimeSpan.MinValue;
@@ -80,9 +84,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     public static SeatHolder Create(long process, SeatSettings settings)
     {
-        var rows = new RowCheck();
-        var view = new SeatView(settings, rows);
-        return new SeatHolder(process, settings, view, new SeatChoice(process, settings, view), rows);
+        var view = new SeatView(settings);
+        var repair = new RowRepair(settings, view);
+        return new SeatHolder(process, settings, view, new SeatChoice(process, settings, view), repair,
+            new LossResponse(process, settings, view, repair));
     }
 
     /// <summary>Tells an operator what this process or its group waits for; null if for nothing.</summary>
@@ -90,32 +95,34 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         SeatPhase.Choosing when view.Table.Seats.Length == SeatTable.MaxSeats =>
             $"All {SeatTable.MaxSeats} seats are held. Run fewer replicas with this option, and the others as clients.",
+        SeatPhase.Choosing when view.Table.Seats.IsEmpty => "This process has found no table of seats yet.",
         SeatPhase.Choosing => "This process asks the holders of the voters' seats whether they run.",
         SeatPhase.Waiting when view.Table.Seats[Seat!.Index] is { IsStopping: false } seat && view.RemainingWait(seat) is { } remaining =>
             $"This process waits {Math.Max(1, Math.Ceiling(remaining.TotalSeconds))} s more for the seat {seat.Name} "
             + "(akka.consensus.seats.takeover-wait). Its holder is silent, but may only have lost the database.",
         SeatPhase.Waiting => $"This process waits for the seat {Seat!.Name}, whose holder is stopping. If that was killed, the wait ends "
             + $"after {Math.Ceiling((view.RemainingWait(view.Table.Seats[Seat.Index]) ?? Seat.Wait).TotalSeconds)} s at most.",
-        SeatPhase.Held => _upkeep.DescribeLoss(Seat!),
+        SeatPhase.Held => losses.DescribeWait() ?? _upkeep.DescribeLoss(Seat!),
         _ => null,
     };
 
-    /// <summary>Reads the table, and changes it if that is due.</summary>
+    /// <summary>Reads the table, and changes it or repairs the journal if that is due.</summary>
     public IEnumerable<Statement> Step()
     {
         var outcome = new Outcome();
 
         // The first step only reads, so that the keeper can look for exited holders before a seat is chosen.
-        var steps = view.HasRead ? outcome.Sequence(Refresh, InspectSpareSeat, ChangeIfDue) : outcome.Sequence(Refresh, InspectSpareSeat);
-        foreach (var statement in steps)
+        var steps = view.HasRead ? outcome.Sequence(Refresh, Inspect, ChangeIfDue, RewriteIfDue) : outcome.Sequence(Refresh, Inspect);
+        foreach (var statement in steps.Concat(RestoreTable(outcome)))
             yield return statement;
         Failure = outcome.Failure;
     }
 
-    /// <summary>Succeeds only if the seat was still this process's after the call (rule 3).</summary>
-    public IEnumerable<Statement> Confirm(Outcome outcome)
+    /// <summary>Counts rows on the primary. Succeeds only if the seat was still this process's after the call (rule 3).</summary>
+    /// <inheritdoc cref="SeatView.Verify" path="/param"/>
+    public IEnumerable<Statement> Confirm(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
     {
-        foreach (var statement in Refresh(outcome))
+        foreach (var statement in Verify(ranges, outcome, own))
             yield return statement;
         if (Phase != SeatPhase.Held)
             outcome.Failure = Loss ?? "This process does not hold its seat.";
@@ -125,7 +132,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public IEnumerable<Statement> Release(Farewell farewell, Outcome outcome)
     {
         EndBeforeRelease();
-        foreach (var statement in view.Read(outcome))
+        foreach (var statement in view.Verify([], outcome).Concat(RestoreTable(outcome)))
             yield return statement;
         if (outcome.HasFailed || view.Table.Seats.FirstOrDefault(s => s.Holder == process || s.Successor == process) is not { } seat)
             yield break;
@@ -139,7 +146,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Rule 6. A successor need not wait, so nothing may count or leave the node once the release may be stored.</summary>
     protected virtual void EndBeforeRelease() => End(reason: null);
 
-    /// <summary>Rule 4. With an open challenge, another process may have begun its wait before this read.</summary>
+    /// <summary>Rule 4. With an open challenge, another process may have begun its wait before this check.</summary>
     protected virtual TimeSpan? ValidUntil(Seat own, TimeSpan currentAt) => own.ChallengedIn == 0 ? currentAt + settings.Validity : null;
 
     protected void End(string? reason)
@@ -148,26 +155,50 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             (Phase, HeldUntil, Loss) = (SeatPhase.Ended, TimeSpan.MinValue, reason);
     }
 
-    /// <summary>Reads the table, and checks the journal if that is due (rule 9). Only if both succeed does the hold last longer.</summary>
+    /// <summary>Asks the primary only if a read shows a change, or if the hold is due for its renewal.</summary>
     private IEnumerable<Statement> Refresh(Outcome outcome)
     {
-        foreach (var statement in outcome.Sequence(ReadTable, rows.Run))
+        var tails = repair.Journal.Tails();
+        foreach (var statement in view.IsDue ? [] : view.Poll(tails, outcome))
             yield return statement;
-        if ((view.Loss ?? rows.Loss) is { } loss)
-            End($"{loss} Restart all replicas.");
-        if (!outcome.HasFailed && Phase == SeatPhase.Held)
-            ExtendHold();
+        foreach (var statement in !outcome.HasFailed && (view.IsDue || tails.Exists(repair.Journal.Lacks)) ? Verify([], outcome) : [])
+            yield return statement;
     }
 
-    private IEnumerable<Statement> ReadTable(Outcome outcome)
+    /// <summary>The phase and the hold follow only what the primary has confirmed.</summary>
+    private IEnumerable<Statement> Verify(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
     {
-        foreach (var statement in view.Read(outcome))
+        var tails = repair.Journal.Tails();
+        foreach (var statement in view.Verify([.. tails, .. ranges], outcome, own))
             yield return statement;
-        if (!outcome.HasFailed)
-            Follow(view.Table);
+        if (view.Loss is { } loss)
+            End($"{loss} Restart all replicas.");
+        if (outcome.HasFailed)
+            yield break;
+        Follow(view.Table);
+        if (Phase != SeatPhase.Held)
+            yield break;
+        repair.Observe(tails);
+        ExtendHold();
     }
 
-    private IEnumerable<Statement> InspectSpareSeat(Outcome outcome) => Phase == SeatPhase.Choosing ? choice.Inspect(outcome) : [];
+    private IEnumerable<Statement> Inspect(Outcome outcome) => Phase switch
+    {
+        SeatPhase.Choosing => choice.Inspect(outcome),
+        SeatPhase.Held => repair.Audit(Confirm, outcome),
+        _ => [],
+    };
+
+    private IEnumerable<Statement> RewriteIfDue(Outcome outcome) => Phase == SeatPhase.Held && losses.MayRewrite
+        ? outcome.Sequence(_ => repair.Rewrite(Confirm, outcome), Inspect)
+        : [];
+
+    /// <summary>The row gets the next number, so numbers keep rising, and it replaces whatever is left of the table.</summary>
+    private IEnumerable<Statement> RestoreTable(Outcome outcome)
+    {
+        foreach (var statement in view.Setback is null ? [] : Change(losses.Restore(Node), outcome))
+            yield return statement;
+    }
 
     private IEnumerable<Statement> ChangeIfDue(Outcome outcome) => Change(Decide(), outcome);
 
@@ -179,7 +210,6 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             HeldUntil = until;
     }
 
-    /// <summary>The phase follows only what was read, because an insert proves nothing.</summary>
     private void Follow(SeatTable table)
     {
         var held = table.Seats.FirstOrDefault(seat => seat.Holder == process);
@@ -200,6 +230,16 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
                 End($"This process has waited for the seat {Seat!.Name}, which is not available after all. Restart it to take another.");
                 break;
         }
+
+        if (_openedIn is { } openedIn && losses.HasOutlived(openedIn))
+        {
+            End("The database has lost commits, and too few voters still had them in memory. Restart this process, so that it continues "
+                + "from the state of the database.");
+        }
+        else if (Phase == SeatPhase.Held && !losses.BlocksStart)
+        {
+            _openedIn ??= table.Number;
+        }
     }
 
     /// <summary>A holder that has answered its challenge, and does not stop, keeps its seat.</summary>
@@ -209,17 +249,26 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>The table that this process wants. Until it has ended, it also frees abandoned seats (rule 1).</summary>
     private SeatTable Decide() => Phase switch
     {
+        SeatPhase.Choosing when choice.FindsOnlyRemains => RefuseSecondGroup(),
         SeatPhase.Choosing => view.WithProgress(choice.Next(view.WithoutSilent(process))),
         SeatPhase.Waiting => view.WithProgress(Await(view.WithoutSilent(process))),
         SeatPhase.Held => Maintain(view.WithoutSilent(process)),
         _ => view.Table,
     };
 
+    private SeatTable RefuseSecondGroup()
+    {
+        End("The database has journals of seats, but not their table. A clean-up job has probably deleted old rows. Exclude the "
+            + "persistence ids that begin with 'akka-consensus/' from it, and restore the database. To begin an empty group instead, "
+            + "delete all rows of the former one, or use another akka.consensus.group.");
+        return view.Table;
+    }
+
     private SeatTable Maintain(SeatTable table)
     {
         var next = _upkeep.Next(table, table.Seats[Seat!.Index], Node);
         if (!_upkeep.MustRestart)
-            return next;
+            return losses.Next(next, Node);
         End($"The group needs a holder on a free voter's seat. Restart this process, which holds {Seat.Name}, to take it.");
         return view.Table;
     }
@@ -248,20 +297,13 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         TableChange.Check(view.Table, next, process);
         var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
         yield return insert;
-
-        // A lost race looks like any other failure, and a write of the journal may come before the read that tells them apart.
-        if (insert.Failure is not null)
-            rows.Doubt();
-        foreach (var statement in Refresh(outcome))
+        foreach (var statement in Verify([], outcome))
             yield return statement;
 
         // Losing the race for a number is no failure of the database.
         if (!outcome.HasFailed && view.Table.Number < next.Next)
-            rows.HasFailed(insert, outcome);
-        if (insert.Failure is not null || next.Next % SeatView.KeptRows != 0)
-            yield break;
-        var trim = new DeleteRows(SeatTable.Stream, upTo: next.Next - SeatView.KeptRows);
-        yield return trim;
-        rows.HasFailed(trim, new Outcome());
+            outcome.Fails(insert);
+        if (insert.Failure is null && next.Next % SeatView.KeptRows == 0)
+            yield return new DeleteRows(SeatTable.Stream, upTo: next.Next - SeatView.KeptRows);
     }
 }

@@ -6,6 +6,7 @@ internal sealed class SeatKeeper(SeatHolder holder)
     /// <summary>How long a release is attempted. A process that is killed after its grace period releases nothing.</summary>
     public static readonly TimeSpan ReleaseTime = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ReleaseRetryInterval = TimeSpan.FromMilliseconds(50);
 
     private bool _isStopped;
@@ -48,9 +49,14 @@ internal sealed class SeatKeeper(SeatHolder holder)
         var node = new ReadNode();
         yield return node;
         holder.Node = node.Status;
+        holder.Repair.RequestAudit();
         for (var now = node.SentAt; now < node.SentAt + ReleaseTime;)
         {
-            foreach (var statement in holder.Release(Farewell, outcome))
+            // The copy of the rows ends with this process, so this is the last chance to write missing ones.
+            foreach (var statement in MayRepair(now - node.SentAt) ? holder.Step() : [])
+                yield return statement;
+            outcome.Failure = "Rows of the seat are missing.";
+            foreach (var statement in MayRepair(now - node.SentAt) ? [] : holder.Release(Farewell, outcome))
                 yield return statement;
             if (!outcome.HasFailed)
                 yield break;
@@ -59,4 +65,6 @@ internal sealed class SeatKeeper(SeatHolder holder)
             now = pause.AnsweredAt;
         }
     }
+
+    private bool MayRepair(TimeSpan elapsed) => holder is { MayOpenJournal: true, Repair.IsAuditDue: true } && elapsed < RepairTime;
 }

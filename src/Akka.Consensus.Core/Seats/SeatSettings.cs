@@ -16,6 +16,14 @@ internal sealed record SeatSettings(TimeSpan TakeoverWait, double ClockDrift)
     /// <summary>How long a running process may take to answer. Only availability depends on it.</summary>
     public TimeSpan Patience => TimeSpan.FromTicks(Math.Min(10 * PollInterval.Ticks, TakeoverWait.Ticks / 2));
 
-    /// <summary>How long a read of the table confirms a hold, from the moment at which it was sent (rule 4).</summary>
+    /// <summary>The longest time between two updates of an idle process. An outage can shorten a hold by this much.</summary>
+    public TimeSpan RenewInterval => TimeSpan.FromTicks(Math.Min(10 * PollInterval.Ticks, TakeoverWait.Ticks / 18));
+
+    /// <summary>The time between two counts of all rows of a seat.</summary>
+    public TimeSpan AuditInterval => 6 * Patience;
+
+    public CommitTimes Commits { get; init; } = new();
+
+    /// <summary>How long an update confirms a hold, from the moment at which it was sent (rule 4).</summary>
     public TimeSpan Validity => TakeoverWait * (1 - 2 * ClockDrift);
 }

@@ -53,6 +53,10 @@ internal sealed record SeatTable
     /// <inheritdoc cref="Membership.Former"/>
     public ImmutableArray<NodeId> Former { get; init; } = [];
 
+    /// <summary>The last loss of rows; null if none was noticed, or an operator has cleared it.</summary>
+    /// <remarks>It follows the seats in the row, where release 0.8 ignores it.</remarks>
+    public DataLoss? Loss { get; init; }
+
     /// <summary>The number of the row that would change this table.</summary>
     public long Next => Number + 1;
 
@@ -76,6 +80,7 @@ internal sealed record SeatTable
             Voters = ReadAll(_ => new NodeId(reader.ReadText())),
             Former = ReadAll(_ => new NodeId(reader.ReadText())),
             Seats = ReadAll(index => ReadSeat(index, reader)),
+            Loss = reader.IsAtEnd ? null : DataLoss.Read(reader),
         };
 
         ImmutableArray<T> ReadAll<T>(Func<int, T> read) => [.. Enumerable.Range(0, reader.ReadCount()).Select(read)];
@@ -89,6 +94,7 @@ internal sealed record SeatTable
         WriteAll(Voters, id => writer.Write(id.Value));
         WriteAll(Former, id => writer.Write(id.Value));
         WriteAll(Seats, seat => WriteSeat(seat, writer));
+        Loss?.Write(writer);
         return writer.ToArray();
 
         void WriteAll<T>(ImmutableArray<T> items, Action<T> write)

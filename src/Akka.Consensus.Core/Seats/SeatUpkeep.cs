@@ -16,9 +16,18 @@ internal sealed record NodeStatus(string Address, Membership Membership)
     public bool LacksQuorum { get; init; }
 
     public bool IsStopping { get; init; }
+
+    /// <summary>The longest time to live of a session that the node knows.</summary>
+    public TimeSpan LongestSession { get; init; }
+
+    /// <summary>The wall clock, only for display.</summary>
+    public TimeSpan UnixTime { get; init; }
+
+    /// <summary>The <see cref="DataLoss.NoticedIn"/> of the loss that an operator has cleared on this node; 0 for none.</summary>
+    public long ClearedLoss { get; init; }
 }
 
-/// <summary>Decides what a holder writes into the table. An idle group writes nothing.</summary>
+/// <summary>Decides what a holder writes into the table. An idle group adds no row.</summary>
 internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
 {
     private TimeSpan? _outdatedSince;

@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.Seats;
 
 /// <summary>What one process has seen of the <see cref="SeatTable"/>, and since when.</summary>
-internal class SeatView(SeatSettings settings, RowCheck rows)
+internal class SeatView(SeatSettings settings)
 {
     /// <summary>How many of the last rows are never deleted.</summary>
     public const int KeptRows = 32;
@@ -11,17 +11,30 @@ internal class SeatView(SeatSettings settings, RowCheck rows)
     private readonly Dictionary<int, (long Row, TimeSpan Since)> _challenges = [];
     private long? _firstNumber;
     private TimeSpan _connectedSince;
-    private bool _isConnected;
+    private bool _mayHaveChanged;
 
     public SeatTable Table { get; private set; } = SeatTable.Empty;
 
     /// <summary>Whether a read has succeeded.</summary>
     public bool HasRead => _firstNumber is not null;
 
-    /// <summary>When the last successful read ended.</summary>
+    /// <summary>Whether no statement has failed since the primary's last answer.</summary>
+    public bool IsConnected { get; private set; }
+
+    /// <summary>Whether <see cref="Poll"/> is not enough. A standby may hide a change, so the primary is asked now and then.</summary>
+    public bool IsDue =>
+        !IsConnected || _mayHaveChanged || Setback is not null || Now + settings.PollInterval - CurrentAt >= settings.RenewInterval;
+
+    /// <inheritdoc cref="CheckRows.HasStandby"/>
+    public bool HasStandby { get; private set; }
+
+    /// <summary>Why the primary lacks <see cref="Table"/>; null if it does not.</summary>
+    public LossCause? Setback { get; private set; }
+
+    /// <summary>When the last successful statement ended.</summary>
     public TimeSpan Now { get; private set; }
 
-    /// <summary>A time after which <see cref="Table"/> was still the last row.</summary>
+    /// <summary>A time after which <see cref="Table"/> was still the primary's last row.</summary>
     public TimeSpan CurrentAt { get; private set; }
 
     /// <summary>Why the table cannot be trusted any more; null if it can. That is final.</summary>
@@ -63,34 +76,43 @@ internal class SeatView(SeatSettings settings, RowCheck rows)
         return table;
     }
 
-    /// <summary>Reads the last row. While nothing changes, that takes one statement.</summary>
-    public IEnumerable<Statement> Read(Outcome outcome)
+    /// <summary>Reads the number of the last row. Any server may answer, so this only shows whether <see cref="Verify"/> is due.</summary>
+    public IEnumerable<Statement> Poll(IReadOnlyList<RowRange> ranges, Outcome outcome)
     {
-        var (known, highest) = (Table, new ReadHighest(SeatTable.Stream));
-        yield return highest;
-        if (HasFailed(highest, outcome))
-            yield break;
-
-        // A restore can also pass while this process is paused, or while its statement waits for a lock.
-        if (_isConnected && highest.AnsweredAt - Now > settings.Patience)
-            Interrupt();
-        var (table, last) = (highest.Number == 0 ? SeatTable.Empty : known, highest);
-        if (highest.Number != 0 && (highest.Number != known.Number || rows.IsDue))
+        var read = new CheckSeats(ranges);
+        yield return read;
+        if (outcome.Fails(read))
         {
-            var row = new ReadRow(SeatTable.Stream, highest.Number);
-            yield return row;
-            if (HasFailed(row, outcome))
-                yield break;
-            yield return last = new ReadHighest(SeatTable.Stream);
-            if (HasFailed(last, outcome) || Parse(row, last.Number, outcome) is not { } read)
-                yield break;
-            table = read;
+            IsConnected = false;
+            yield break;
         }
 
-        if (table.Number < known.Number || (table.Number == known.Number && table != known && !table.ToRow().SequenceEqual(known.ToRow())))
-            outcome.Failure = Loss ??= "The database has an older table of seats than before. It was restored or has lost commits.";
-        else
-            Observe(table, highest.SentAt, last.AnsweredAt);
+        _mayHaveChanged |= read.Number != Table.Number;
+        Advance(read.AnsweredAt);
+    }
+
+    /// <summary>Rule 9: reads the last row and counts some ranges, in a statement whose commit the primary acknowledges in time.</summary>
+    /// <remarks>So <see cref="Table"/> is always durable, and a failover to a synchronous standby never takes it back.</remarks>
+    /// <param name="ranges">Get their results.</param>
+    /// <param name="outcome">Gets the failure.</param>
+    /// <param name="own">A row to update in place of the table's, for which all processes would queue.</param>
+    public IEnumerable<Statement> Verify(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
+    {
+        var known = Table;
+        var check = NewCheck(ranges, own ?? settings.Commits.Update(SeatTable.Stream, known.Number));
+        yield return check;
+
+        // That row may be trimmed or lost, and then nothing was committed.
+        if (check.Failure is null && !IsCommitted(check))
+            yield return check = NewCheck(ranges, settings.Commits.Update(SeatTable.Stream, check.Number));
+        if (settings.Commits.Fails(check, outcome))
+            IsConnected = false;
+        else if (!IsCommitted(check))
+            outcome.Failure = "The table of seats has changed while it was read.";
+        else if (IsOlder(check, known))
+            FallBehind(check, known, outcome);
+        else if (Parse(check, outcome) is { } table)
+            Observe(table, check);
     }
 
     /// <summary>Rule 1. The holder sent its last confirmation before the challenge was written, and so before it was seen.</summary>
@@ -100,48 +122,53 @@ internal class SeatView(SeatSettings settings, RowCheck rows)
 
     protected virtual TimeSpan? Progress(Seat seat) => seat.Wait - RemainingWait(seat);
 
-    /// <summary>A late insert can fill the number of a deleted row. So a row counts only if it was too new to be deleted.</summary>
-    protected virtual bool IsOriginal(long row, long highest) => highest < row + KeptRows;
+    protected virtual CheckSeats NewCheck(IReadOnlyList<RowRange> ranges, RowUpdate update) => new(ranges) { Update = update };
 
-    private SeatTable? Parse(ReadRow row, long highest, Outcome outcome)
+    /// <summary>An empty table has no row to update.</summary>
+    protected virtual bool IsCommitted(CheckSeats check) => check.HasUpdated || check.Number == 0;
+
+    private static bool IsOlder(CheckSeats check, SeatTable known) =>
+        check.Number < known.Number || (check.Number == known.Number && check.Row?.SequenceEqual(known.ToRow()) == false);
+
+    private void FallBehind(CheckSeats check, SeatTable known, Outcome outcome)
+    {
+        outcome.Failure = "The database has an older table of seats than before.";
+
+        // Otherwise another statement has found a later row in the meantime.
+        if (Table.Number == known.Number)
+            Setback = check.Number == 0 ? LossCause.Deletion : LossCause.LostCommits;
+    }
+
+    private SeatTable? Parse(CheckSeats check, Outcome outcome)
     {
         try
         {
-            if (row.Row is not null && IsOriginal(row.Number, highest))
-                return SeatTable.Parse(row.Number, row.Row);
-            outcome.Failure = "The table of seats has changed while it was read.";
+            return check.Number <= Table.Number ? Table : SeatTable.Parse(check.Number, check.Row ?? []);
         }
         catch (InvariantException unreadable)
         {
-            outcome.Failure = Loss ??= $"Row {row.Number} of the table of seats cannot be read. {unreadable.Message}";
+            outcome.Failure = Loss ??= $"Row {check.Number} of the table of seats cannot be read. {unreadable.Message}";
+            return null;
         }
-
-        return null;
     }
 
-    private bool HasFailed(Statement statement, Outcome outcome)
+    /// <summary>The others may have lacked the database too while this process was paused, or its statement waited for a lock.</summary>
+    private void Advance(TimeSpan now)
     {
-        if (rows.HasFailed(statement, outcome))
-            _isConnected = false;
-        return outcome.HasFailed;
+        if (now - Now > settings.Patience)
+            IsConnected = false;
+        Now = now > Now ? now : Now;
     }
 
-    private void Interrupt()
-    {
-        _isConnected = false;
-        rows.Doubt();
-    }
-
-    // Reads overlap. A higher row than that of this read became the last one even later, so the read's time holds for it too.
-    private void Observe(SeatTable table, TimeSpan sentAt, TimeSpan answeredAt)
+    // Checks overlap. A higher row than that of this check became the last one even later, so the check's time holds for it too.
+    private void Observe(SeatTable table, CheckSeats check)
     {
         _firstNumber ??= table.Number;
-        (Now, CurrentAt) = (answeredAt > Now ? answeredAt : Now, sentAt > CurrentAt ? sentAt : CurrentAt);
-        if (!_isConnected)
-            (_isConnected, _connectedSince) = (true, Now);
-        if (table.Number <= Table.Number)
-            return;
-        Table = table;
+        Advance(check.AnsweredAt);
+        (CurrentAt, Setback, _mayHaveChanged) = (check.SentAt > CurrentAt ? check.SentAt : CurrentAt, null, false);
+        if (!IsConnected)
+            (IsConnected, _connectedSince) = (true, Now);
+        (Table, HasStandby) = (table, check.HasStandby);
         foreach (var seat in table.Seats.Where(seat => seat.ChallengedIn != 0 && RemainingWait(seat) is null))
             _challenges[seat.Index] = (seat.ChallengedIn, Now - seat.Waited);
     }

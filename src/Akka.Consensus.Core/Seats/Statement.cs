@@ -14,6 +14,8 @@ internal abstract class Statement
 
     /// <summary>Null if it succeeded. A failed statement may have been executed, or may be executed at any later time.</summary>
     public string? Failure { get; set; }
+
+    public TimeSpan Duration => AnsweredAt - SentAt;
 }
 
 /// <summary>Asks for the highest number that a stream has ever had. Deleting rows does not lower it.</summary>
@@ -32,6 +34,23 @@ internal sealed class ReadRow(string stream, long number) : Statement
 
     /// <summary>Null if there is no such row.</summary>
     public byte[]? Row { get; set; }
+}
+
+/// <summary>Reads the next page of a stream.</summary>
+internal sealed class ReadRows(string stream, long first) : Statement
+{
+    public string Stream => stream;
+
+    public long First => first;
+
+    /// <summary>In the order of their numbers; none at the end of the stream.</summary>
+    public IReadOnlyList<Row> Rows { get; set; } = [];
+}
+
+/// <summary>Asks whether the journal of any seat has a row.</summary>
+internal sealed class FindSeatRows : Statement
+{
+    public bool IsFound { get; set; }
 }
 
 /// <summary>Inserts consecutive rows atomically. The unique index refuses a number that is in use, but not that of a deleted row.</summary>
@@ -65,10 +84,15 @@ internal sealed class DeleteOlderSnapshots(string stream, long number) : Stateme
     public long Number => number;
 }
 
+/// <summary>A row of the journal, or a snapshot.</summary>
+internal readonly record struct Row(string Stream, long Number, byte[] Content);
+
 /// <summary>Consecutive rows of one stream.</summary>
 internal sealed record RowBatch(string Stream, long First, IReadOnlyList<byte[]> Rows)
 {
     public long Last => First + Rows.Count - 1;
+
+    public IEnumerable<Row> Numbered => Rows.Select((content, i) => new Row(Stream, First + i, content));
 }
 
 /// <summary>The result of a procedure, which an iterator cannot return.</summary>
@@ -78,6 +102,9 @@ internal sealed class Outcome
     public string? Failure { get; set; }
 
     public bool HasFailed => Failure is not null;
+
+    /// <summary>Takes over the result of a statement, and returns whether it has failed.</summary>
+    public bool Fails(Statement statement) => (Failure = statement.Failure) is not null;
 
     /// <summary>Runs procedures one after another, and ends with the first that fails.</summary>
     public IEnumerable<Statement> Sequence(params Func<Outcome, IEnumerable<Statement>>[] procedures)

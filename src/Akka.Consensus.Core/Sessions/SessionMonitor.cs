@@ -21,6 +21,7 @@ internal class SessionMonitor : ILeaderWatch
 
     private readonly SortedDictionary<SessionId, Watch> _sessions = [];
     private bool _hasFullState;
+    private TimeSpan? _longest;
 
     private sealed class Watch(TimeSpan timeToLive, ClientSecret secret, TimeSpan now)
     {
@@ -51,8 +52,13 @@ internal class SessionMonitor : ILeaderWatch
     /// <summary>The log index up to which the sessions are known here.</summary>
     public LogIndex UpTo { get; private set; }
 
+    /// <summary>The longest time to live of the open sessions; zero if there are none.</summary>
+    public TimeSpan LongestTimeToLive => _longest ??= _sessions.Values.Select(watch => watch.TimeToLive).DefaultIfEmpty().Max();
+
     public void Observe(TimeSpan now, Applied applied)
     {
+        if (applied.IsWhole || applied.Watched.Count > 0)
+            _longest = null;
         if (applied.IsWhole ? applied.UpTo < UpTo : !_hasFullState)
             return;
         if (applied.IsWhole)

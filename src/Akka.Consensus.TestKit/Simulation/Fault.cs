@@ -92,4 +92,10 @@ internal enum Fault
 
     /// <summary>A node's disk no longer stores snapshots.</summary>
     RefusedSnapshot,
+
+    /// <summary>Some statements of a process reach a standby of the database, which lags.</summary>
+    LaggingStandby,
+
+    /// <summary>The database loses its synchronous standby, so commits are cancelled. The standby returns, or is promoted.</summary>
+    LostStandby,
 }

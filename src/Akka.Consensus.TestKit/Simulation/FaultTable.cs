@@ -66,6 +66,8 @@ internal static class FaultTable
         new(Fault.LeftBroken, Measure.Chance, 75, 1_000_000, 1_000_000),
         new(Fault.FlippedBit, Measure.Interval, 0, 8 * Second, Second),
         new(Fault.RefusedSnapshot, Measure.Interval, 0, 4 * Second, Second / 2),
+        new(Fault.LaggingStandby, Measure.Interval, 0, 60 * Second, 10 * Second),
+        new(Fault.LostStandby, Measure.Interval, 0, 120 * Second, 30 * Second),
     ];
 
     /// <summary>The command-line names, in the order of <see cref="Fault"/>.</summary>

@@ -9,6 +9,7 @@ internal sealed class NodeView(ConsensusSettings settings)
 {
     private long _committed;
     private long _applied;
+    private long _longestSession;
     private bool _leads;
     private int _tolerated;
     private volatile Advice _stopAdvice = Advice.Wait;
@@ -70,6 +71,13 @@ internal sealed class NodeView(ConsensusSettings settings)
 
     /// <summary>Whether the node is shutting down. The proposer reads it, so that this survives a restart of that role.</summary>
     public bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>The longest time to live of the sessions that this node knows to be open.</summary>
+    public TimeSpan LongestSession
+    {
+        get => TimeSpan.FromTicks(Volatile.Read(ref _longestSession));
+        set => Volatile.Write(ref _longestSession, value.Ticks);
+    }
 
     /// <summary>Whether this process has ever had a client of the group.</summary>
     public bool HasClient { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

@@ -357,8 +357,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     private void GiveUp(Exception reason)
     {
-        if (reason is JournalCorruptException damage)
-            reason = _consensus.Setup.MarkDamaged(damage);
+        if (reason is JournalCorruptException or AmnesiaException)
+            reason = _consensus.Setup.MarkDamaged(reason);
         _log.Error(reason is JournalException ? null : reason, "The {0} has stopped permanently. {1}", _self.Role, reason.Message);
         _consensus.Fail($"The {RolePaths.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
         Context.Stop(Self);

@@ -49,7 +49,7 @@ public sealed class DeploymentsSpec
         Assert.Equal(SeatPhase.Held, holder.Phase);
         var stream = holder.Seat!.Prefix + "log";
         var row = new RowBatch(stream, Math.Max(_content[stream].Highest, holder.Seat.RowBase) + 1, [[1]]);
-        Execute(new DatabaseJournal(holder.Rows, holder).Write([row], new Outcome()));
+        Execute(new SeatJournal(holder, new CommitTimes()).Write([row], new Outcome()));
         return holder;
     }
 

@@ -58,7 +58,7 @@ public sealed class SeatHolderSpec
         Poll(TimeSpan.FromSeconds(1));
         Change(Table.With(Table.Seats[0] with { AnsweredIn = Table.Next }));
         for (var end = _now + Wait; _now < end; _now += TimeSpan.FromSeconds(1))
-            Execute(_holder.View.Read(new Outcome()));
+            Execute(_holder.View.Verify([], new Outcome()));
 
         // The silent holder can still store a transaction, until a row frees its seat.
         Execute(_holder.Step(), before: statement =>
@@ -72,47 +72,96 @@ public sealed class SeatHolderSpec
     }
 
     [Fact]
-    public void A_failed_deletion_of_snapshots_should_make_a_check_of_the_rows_due()
+    public void An_idle_holder_should_make_at_most_two_statements_a_second_and_add_no_row()
     {
+        _holder = SeatHolder.Create(1, Settings with { TakeoverWait = TimeSpan.FromSeconds(90) });
         TakeSpareSeat();
+        Write(1, 2);
+        List<Statement> sent = [];
 
-        Execute(new DatabaseJournal(_holder.Rows, _holder).Save("log", [1], new Outcome()),
-            before: statement => statement.Failure = statement is DeleteOlderSnapshots ? "away" : null);
+        for (var second = 0; second < 600; second++, _now += TimeSpan.FromSeconds(1))
+            Execute(_holder.Step(), sent.Add);
 
-        Assert.True(_holder.Rows.IsDue);
+        Assert.All(sent, statement => Assert.IsType<CheckSeats>(statement));
+        Assert.InRange(sent.Count, 600, 620);
+        Assert.InRange(sent.Count(statement => statement is CheckSeats { Update: not null }), 100, 140);
+        Assert.InRange(_holder.HeldUntil - _now, TimeSpan.FromSeconds(80), TimeSpan.FromSeconds(90));
     }
 
     [Fact]
-    public void A_write_should_check_the_rows_again_if_another_statement_fails_between_its_batches()
+    public void A_write_should_take_an_insert_and_one_read()
     {
         TakeSpareSeat();
-        var outcome = new Outcome();
+        List<Statement> sent = [];
 
-        Execute(new DatabaseJournal(_holder.Rows, _holder).Write([new("a", 1, [[1]]), new("b", 1, [[1]])], outcome), before: statement =>
-        {
-            if (statement is not InsertRows { Batch.Stream: "a" })
-                return;
-            _holder.Rows.Count("b", 5);
-            _holder.Rows.Doubt();
-        });
+        Execute(new SeatJournal(_holder, Settings.Commits).Write([new("log", 1, [[1]])], new Outcome()), sent.Add);
 
-        Assert.Equal((true, 0), (outcome.HasFailed, _content["b"].Highest));
+        Assert.True(sent is [InsertRows, CheckSeats { Update: null }]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_holder_should_write_lost_commits_again_only_if_a_majority_of_the_voters_has_survived(bool survives)
+    {
+        TakeSpareSeat();
+        Write(1);
+        var earlier = _content["log"];
+        Write(2);
+
+        _content = _content.With("log", earlier);
+        Poll(TimeSpan.FromSeconds(5));
+        Assert.Equal((LossPhase.Open, 1), (Table.Loss?.Phase, _content["log"].Highest));
+        Change(Table.With(survives ? Table.Seats[0] with { AnsweredIn = Table.Next, ChallengedIn = 0 } : Table.Seats[0].Freed()));
+        Poll(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(survives ? (true, 2, SeatPhase.Held) : (false, 1, SeatPhase.Ended),
+            (Table.Loss!.IsRepaired, _content["log"].Highest, _holder.Phase));
     }
 
     [Fact]
-    public void A_failed_change_of_the_table_should_make_a_check_of_the_rows_due_immediately()
+    public void A_voter_that_has_taken_its_seat_since_the_loss_should_not_count_as_a_survivor()
     {
         TakeSpareSeat();
-        _holder.Node = NodeStatus.Starting with { Address = "new" };
-        List<bool> wasDue = [];
+        Write(1);
+        var earlier = _content["log"];
+        Write(2);
 
-        Execute(_holder.Step(), before: statement =>
-        {
-            wasDue.Add(_holder.Rows.IsDue);
-            statement.Failure = statement is InsertRows ? "away" : null;
-        });
+        _content = _content.With("log", earlier);
+        Change(Table.With(Table.Seats[0].TakenBy(Other + 1, Wait, Table.Next)));
+        Poll(TimeSpan.FromSeconds(2));
 
-        Assert.Equal([false, false, true], wasDue.Take(3));
+        Assert.Equal((LossPhase.Waiting, SeatPhase.Ended), (Table.Loss?.Phase, _holder.Phase));
+    }
+
+    [Fact]
+    public void A_release_should_first_write_scattered_rows_again()
+    {
+        TakeSpareSeat();
+        Write([.. Enumerable.Range(1, 700).Select(number => (long)number)]);
+        Poll(TimeSpan.FromSeconds(1));
+        var whole = _content["log"];
+        _content = _content.With("log", whole with { Rows = whole.Rows.RemoveRange(whole.Rows.Keys.Where(n => n < 600 || n % 7 == 1)) });
+
+        Execute(new SeatKeeper(_holder).Release(new Outcome()));
+
+        Assert.Equal(whole.Rows, _content["log"].Rows);
+        Assert.True(Table is { Loss.IsDeletion: true, Seats: [_, { IsFree: true }] });
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(-1, false)]
+    public void An_operator_should_clear_only_the_loss_that_the_setting_names(int offset, bool isCleared)
+    {
+        TakeSpareSeat();
+        _content = _content.With(SeatTable.Stream, StoredStream.Empty);
+        Poll(TimeSpan.FromSeconds(2));
+
+        _holder.Node = NodeStatus.Starting with { ClearedLoss = Table.Loss!.NoticedIn + offset };
+        Poll(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(isCleared, Table.Loss is null);
     }
 
     [Fact]
@@ -201,6 +250,9 @@ public sealed class SeatHolderSpec
         Poll(TimeSpan.FromSeconds(2));
         Assert.Equal((SeatPhase.Held, 1), (_holder.Phase, _holder.Seat?.Index));
     }
+
+    private void Write(params long[] numbers) => Execute(new SeatJournal(_holder, Settings.Commits)
+        .Write([new("log", numbers[0], Array.ConvertAll(numbers, BitConverter.GetBytes))], new Outcome()));
 
     /// <summary>Another process writes the table.</summary>
     private void Change(SeatTable next) => _content = _content.After(new InsertRows(new(SeatTable.Stream, next.Next, [next.ToRow()])))!;

@@ -35,7 +35,7 @@ public sealed class SeatInvariantsSpec
     [Fact]
     public void A_held_or_damaged_seat_should_not_be_taken()
     {
-        var choice = new SeatChoice(Writer, Settings, new SeatView(Settings, new RowCheck()));
+        var choice = new SeatChoice(Writer, Settings, new SeatView(Settings));
 
         ShouldFail("held or damaged", () => choice.Take(Table, Challenged));
         ShouldFail("held or damaged", () => choice.Take(Table, Removed with { IsDamaged = true }));
@@ -52,7 +52,7 @@ public sealed class SeatInvariantsSpec
     public void A_journal_should_not_be_written_before_its_seat_is_taken()
     {
         var holder = SeatHolder.Create(Writer, Settings);
-        var journal = new DatabaseJournal(holder.Rows, holder);
+        var journal = new SeatJournal(holder, Settings.Commits);
 
         ShouldFail("before its seat is taken", () => _ = journal.Write([new RowBatch("log", 1, [[1]])], new Outcome()).First());
         ShouldFail("before its seat is taken", () => _ = journal.Save("log", [1], new Outcome()).First());

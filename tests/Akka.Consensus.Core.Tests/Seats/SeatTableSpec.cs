@@ -41,6 +41,23 @@ public sealed class SeatTableSpec
     }
 
     [Fact]
+    public void A_recorded_loss_should_follow_the_bytes_that_earlier_releases_read()
+    {
+        const string WithLoss = Row + "12100202140608";
+        var loss = new DataLoss(NoticedIn: 9, IntactIn: 8, LossPhase.Waiting)
+        {
+            IsDeletion = true,
+            RolledBackIn = 10,
+            LongestSession = TimeSpan.FromTicks(3),
+            UnixTime = TimeSpan.FromTicks(4),
+        };
+
+        var table = SeatTable.Parse(number: 10, Convert.FromHexString(WithLoss));
+
+        Assert.Equal((loss, WithLoss), (table.Loss, Convert.ToHexString(table.ToRow())));
+    }
+
+    [Fact]
     public void A_seat_should_keep_the_place_of_its_journal() => Assert.Equal(("#seat-0.00001234/", 1L << 48, 2L << 32, (3L << 32) + 1),
         (Held.Prefix, Held.RowBase, Held.SnapshotBase, Held.SnapshotNumber(1)));
 

@@ -129,8 +129,14 @@ internal enum Excuse
     /// <summary>H1, H8: the monotonic clock of one of the holders has stopped within the last takeover-wait.</summary>
     ClockHasStopped,
 
-    /// <summary>All rules of seats but H5 and H8: the database was restored, and the replicas have not all been stopped since.</summary>
-    DatabaseWasRestoredUnderHolders,
+    /// <summary>H3, H4, H7: the database has lost commits, and the seat's holder has stopped before it wrote them again.</summary>
+    HolderStoppedBeforeItsRepair,
+
+    /// <summary>Seats: the database has lost rows of the table, and a process that never saw them has written the next one.</summary>
+    TableWasChangedBeforeItsRepair,
+
+    /// <summary>H9: a former primary lacks a snapshot or the whole table, so it answers without a commit, and is believed.</summary>
+    FormerPrimaryHasNoRowToUpdate,
 }
 
 /// <summary>Counts the uses of each <see cref="Excuse"/>, beside the probes of the run.</summary>

@@ -112,10 +112,11 @@ internal static class OracleRules
         ["H2"] = "a process trusts only a row that once was the last row of the table of seats",
         ["H3"] = "a holder reads every write that counts, and a snapshot at least as new as the last one that counts",
         ["H4"] = "a write or snapshot counts only if it was stored while its process had the seat",
-        ["H5"] = "after a failed statement, a process writes nothing to a journal that lacks rows on which it has relied",
+        ["H5"] = "no write counts behind a row that the database has lost",
         ["H6"] = "only one id may ever bootstrap",
         ["H7"] = "a journal is discarded only if the group has removed its id, and no transaction can need it",
-        ["H8"] = "a hold ends before another process could take the seat, had it challenged the holder just after the holder's last read",
+        ["H8"] = "a hold ends before another process could take the seat, had it challenged the holder just after the primary's last answer",
+        ["H9"] = "a loss of rows is recorded only if the database has lost some",
 
         // Limits
         ["B1"] = "nothing that an input can make grow exceeds its limit",

@@ -28,14 +28,16 @@ internal sealed class Observations
 }
 
 /// <summary>Acquires one lock repeatedly, and reads. Checks that there is one holder, that tokens increase, and M5.</summary>
-internal sealed class LockUser(MembersCluster cluster, Node node, Observations seen) : Application(cluster, node)
+internal sealed class LockUser(MembersCluster cluster, Node node, Observations seen, TimeSpan? timeToLive = null)
+    : Application(cluster, node)
 {
     private const int UsualReleasePercent = 60;
 
     private static readonly ClientSettings Settings = new() { SessionTimeToLive = TimeSpan.FromSeconds(3), ClockDrift = 0.07 };
 
     private readonly LockClient _core = new(new ClientId(node.Name), new ClientSecret((ulong)node.Number, (ulong)node.Incarnation),
-        Settings, new Backoff(Settings, cluster.World.Random.Next()), node.Incarnation * 1_000_000L);
+        Settings with { SessionTimeToLive = timeToLive ?? Settings.SessionTimeToLive },
+        new Backoff(Settings, cluster.World.Random.Next()), node.Incarnation * 1_000_000L);
 
     private readonly Dictionary<long, long> _appliedWhenAsked = [];
     private readonly int _incarnation = node.Incarnation;
@@ -44,6 +46,8 @@ internal sealed class LockUser(MembersCluster cluster, Node node, Observations s
 
     /// <summary>The chance that a holder releases the lock at a tick, until the faults end. A low one makes the lock a lease.</summary>
     public int ReleasePercent { get; init; } = UsualReleasePercent;
+
+    public bool Releases { get; init; } = true;
 
     private bool Holds => _holds && Node.Incarnation == _incarnation && Node.Now < _core.Deadline;
 
@@ -54,7 +58,7 @@ internal sealed class LockUser(MembersCluster cluster, Node node, Observations s
             _operation = ++Number;
             _core.Acquire(now, Number, new Acquire("a", Waits: true), new AcquireTerms { Timeout = TimeSpan.FromSeconds(2) }, effects);
         }
-        else if (_holds && Random.Percent(World.Faults.IsOver ? UsualReleasePercent : ReleasePercent))
+        else if (_holds && Releases && Random.Percent(World.Faults.IsOver ? UsualReleasePercent : ReleasePercent))
         {
             (_holds, _operation) = (false, null);
             _core.Release(now, operation, note: null, effects);

@@ -19,6 +19,8 @@ internal sealed class ReplicaFaults(ReplicaSet replicas)
         Repeat(Fault.NodeCrash, replicas.Crash);
         Repeat(Fault.CrashOfAll, () => replicas.Processes.ForEach(replicas.Crash));
         Repeat(Fault.Leave, Deploy);
+        Repeat(Fault.LaggingStandby, Lag);
+        Repeat(Fault.LostStandby, LoseStandby);
     }
 
     /// <summary>Ends the faults of the database. A slow statement or a pause that has begun runs out.</summary>
@@ -62,6 +64,51 @@ internal sealed class ReplicaFaults(ReplicaSet replicas)
         World.Faults.Note(fault, from ?? "all", $"loses the database for {length / Schedule.Millisecond} ms");
         replicas.Database.TakeAway(length, from);
         return length;
+    }
+
+    /// <summary>A standby stops to follow. Some time later, a process gets it from DNS, from a list of hosts, or from a proxy.</summary>
+    private void Lag()
+    {
+        var (content, getsOnlyReads) = (replicas.Database.Content, Random.Percent(50));
+        World.Schedule.After(Random.Between(1, Random.Pick([Schedule.Second, 2 * replicas.Plan.Wait])), () =>
+            Misroute(Fault.LaggingStandby, (until, percent) => new StaleServer(content, until, percent) { GetsOnlyReads = getsOnlyReads }));
+    }
+
+    private void LoseStandby()
+    {
+        var servers = replicas.Database.Servers;
+        if (servers.LacksStandby)
+            return;
+        World.Faults.Note(Fault.LostStandby, "database", "loses its synchronous standby");
+        servers.DetachStandby();
+        World.Schedule.After(Random.Between(1, Random.Pick([1, 4 * Schedule.Second, replicas.Plan.Wait])), () =>
+        {
+            if (IsOver || Random.Percent(30))
+            {
+                servers.AttachStandby();
+                return;
+            }
+
+            World.Trace.Note("database", "fails over");
+            var former = servers.Promote();
+            if (Random.Percent(50))
+                replicas.Database.EndConnections();
+            if (Random.Percent(60))
+                Misroute(Fault.LostStandby, (until, percent) => new StaleServer(former, until, percent) { IsFormerPrimary = true });
+        });
+    }
+
+    /// <summary>It strikes a running process, which may then be replaced, or the next one that starts.</summary>
+    private void Misroute(Fault fault, Func<long, int, StaleServer> create)
+    {
+        if (IsOver)
+            return;
+        var process = replicas.Processes.Count > 0 && Random.Percent(70) ? Random.Pick(replicas.Processes) : null;
+        var (name, length) = (process?.Name ?? replicas.NextName, DrawLength());
+        World.Faults.Note(fault, name, $"reaches a stale server for {length / Schedule.Millisecond} ms");
+        replicas.Database.Servers.Misroute(name, create(World.Schedule.Now + length, Random.Pick([30, 100, 100])));
+        if (process is not null)
+            Replace(process, away: length);
     }
 
     /// <summary>A pause is most dangerous while a statement is under way, and chance alone would rarely put it there.</summary>

@@ -22,9 +22,11 @@ internal sealed class ReplicaSet
         Settings = new SeatSettings(TimeSpan.FromMicroseconds(plan.Wait), world.Plan.Drift / 1e6)
         {
             TransactionStreams = SeatProcess.TransactionStreams,
+            Commits = new CommitTimes { UpdateTimeout = TimeSpan.FromMicroseconds(SimulatedDatabase.Timeout) },
         };
-        (Database, Checker) = (new SimulatedDatabase(world, 2 * plan.Wait), new SeatsChecker(this, membership));
-        Database.Changed += Checker.Changed;
+        Database = new SimulatedDatabase(world, 2 * plan.Wait, world.Plan.Rates[Fault.LostStandby] > 0 && world.Random.Percent(40));
+        Checker = new SeatsChecker(this, membership);
+        Database.Servers.Changed += Checker.Changed;
     }
 
     public World World { get; }
@@ -45,8 +47,13 @@ internal sealed class ReplicaSet
     /// <summary>The names of all processes of the run.</summary>
     public Dictionary<long, string> Names { get; } = [];
 
+    public string NextName => $"p{Names.Count + 1}";
+
     /// <summary>The number of replicas that the orchestrator keeps.</summary>
     public int Wanted { get; set; }
+
+    /// <summary>The processes whose exit is proven to each new one.</summary>
+    public List<long> Proofs { get; } = [];
 
     /// <summary>While this is set, no process is started.</summary>
     public bool IsSuspended { get; set; }
@@ -81,11 +88,11 @@ internal sealed class ReplicaSet
 
     private void Start()
     {
-        var process = _create(this, $"p{Names.Count + 1}");
+        var process = _create(this, NextName);
         Names.Add(process.Id, process.Name);
         Processes.Add(process);
 
         // A restarted container finds the lock file of its predecessor.
-        process.Start(proofs: _lastCrashed != 0 && World.Random.Percent(25) ? [_lastCrashed] : []);
+        process.Start(proofs: Proofs.Concat(_lastCrashed != 0 && World.Random.Percent(25) ? [_lastCrashed] : []));
     }
 }

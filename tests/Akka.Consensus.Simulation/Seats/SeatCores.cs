@@ -8,7 +8,6 @@ internal enum SeatFlaw
     TakesEarly,
     AddsOverlappingWaits,
     NeverTakes,
-    TrustsDeletedRows,
     ReadsFirst,
     RowsNotConfirmed,
     ChallengeIgnored,
@@ -19,7 +18,20 @@ internal enum SeatFlaw
     SnapshotsNotConfirmed,
     HoldsWhileReleasing,
     AnyIdOfTheFirstSeatFounds,
-    RowsNotChecked,
+    FoundsBesideRemains,
+    ReadRenewsTheHold,
+    CancelledUpdateTrusted,
+    CancelledInsertTrusted,
+    StandbyIgnored,
+    FoundRowTrusted,
+    ReplayNotConfirmed,
+    LatestSnapshotNotConfirmed,
+    OwnRowsNotCounted,
+    RowBeforeNotChecked,
+    NeverAudits,
+    NeverRewrites,
+    SurvivorsOutliveARollback,
+    RollbackDoesNotWait,
     DiscardsMembers,
     DiscardsTransactions,
     NeverReleases,
@@ -43,20 +55,39 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             return SeatHolder.Create(process, settings);
         if (flaw == SeatFlaw.DriftIgnored)
             settings = settings with { ClockDrift = 0 };
-        var rows = flaw == SeatFlaw.RowsNotChecked ? new NoRowCheck() : new RowCheck();
-        var view = new WrongView(settings, rows, flaw);
-        return new WrongHolder(process, settings, view, new WrongChoice(process, settings, view, flaw), rows, flaw);
+        settings = settings with { Commits = TimesOf(settings) };
+        var view = new WrongView(settings, flaw);
+        var repair = flaw == SeatFlaw.NeverAudits ? new NoAudit(settings, view) : new RowRepair(settings, view);
+        return new WrongHolder(process, settings, view, new WrongChoice(process, settings, view, flaw), repair,
+            new WrongResponse(process, settings, view, repair, flaw), flaw);
     }
 
-    public DatabaseJournal NewJournal(SeatHolder holder, Func<long> wallClock) =>
-        flaw == SeatFlaw.None ? new DatabaseJournal(holder.Rows, holder) : new WrongJournal(holder, wallClock, flaw);
+    public SeatJournal NewJournal(SeatHolder holder, SeatSettings settings, Func<long> wallClock) =>
+        flaw == SeatFlaw.None ? new SeatJournal(holder, settings.Commits) : new WrongJournal(holder, TimesOf(settings), wallClock, flaw);
 
-    private sealed class NoRowCheck : RowCheck
+    private CommitTimes TimesOf(SeatSettings settings) => flaw switch
     {
-        public override bool IsDue => false;
+        SeatFlaw.CancelledUpdateTrusted => settings.Commits with { UpdateMargin = 100 },
+        SeatFlaw.CancelledInsertTrusted => settings.Commits with { QuickInsert = TimeSpan.FromHours(1) },
+        _ => settings.Commits,
+    };
+
+    private sealed class NoAudit(SeatSettings settings, SeatView view) : RowRepair(settings, view)
+    {
+        public override bool IsAuditDue => IsIncomplete;
     }
 
-    private sealed class WrongView(SeatSettings settings, RowCheck rows, SeatFlaw flaw) : SeatView(settings, rows)
+    private sealed class WrongResponse(long process, SeatSettings settings, SeatView view, RowRepair repair, SeatFlaw flaw)
+        : LossResponse(process, settings, view, repair)
+    {
+        public override bool BlocksStart => flaw != SeatFlaw.RollbackDoesNotWait && base.BlocksStart;
+
+        public override bool MayRewrite => flaw != SeatFlaw.NeverRewrites && base.MayRewrite;
+
+        public override bool HasOutlived(long openedIn) => flaw != SeatFlaw.SurvivorsOutliveARollback && base.HasOutlived(openedIn);
+    }
+
+    private sealed class WrongView(SeatSettings settings, SeatFlaw flaw) : SeatView(settings)
     {
         protected override bool IsAbandoned(Seat seat) => flaw switch
         {
@@ -68,12 +99,18 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         protected override TimeSpan? Progress(Seat seat) =>
             base.Progress(seat) + (flaw == SeatFlaw.AddsOverlappingWaits ? seat.Waited : TimeSpan.Zero);
 
-        protected override bool IsOriginal(long row, long highest) => flaw == SeatFlaw.TrustsDeletedRows || base.IsOriginal(row, highest);
+        protected override CheckSeats NewCheck(IReadOnlyList<RowRange> ranges, RowUpdate update) =>
+            flaw == SeatFlaw.ReadRenewsTheHold ? new CheckSeats(ranges) : base.NewCheck(ranges, update);
+
+        protected override bool IsCommitted(CheckSeats check) => flaw == SeatFlaw.ReadRenewsTheHold || base.IsCommitted(check);
     }
 
     private sealed class WrongChoice(long process, SeatSettings settings, SeatView view, SeatFlaw flaw)
         : SeatChoice(process, settings, view)
     {
+        protected override IEnumerable<Statement> FindRemains(Outcome outcome) =>
+            flaw == SeatFlaw.FoundsBesideRemains ? [] : base.FindRemains(outcome);
+
         protected override Seat Reuse(Seat spare, long row) => base.Reuse(flaw switch
         {
             SeatFlaw.DiscardsMembers => spare with { IsRemoved = true, IsHandedOver = true },
@@ -82,8 +119,8 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         }, row);
     }
 
-    private sealed class WrongHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowCheck rows, SeatFlaw flaw)
-        : SeatHolder(process, settings, view, choice, rows)
+    private sealed class WrongHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowRepair repair,
+        LossResponse losses, SeatFlaw flaw) : SeatHolder(process, settings, view, choice, repair, losses)
     {
         public override bool MayOpenJournal => base.MayOpenJournal || (flaw == SeatFlaw.ReadsFirst && Phase == SeatPhase.Waiting);
 
@@ -99,16 +136,35 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             base.ValidUntil(flaw == SeatFlaw.ChallengeIgnored ? own with { ChallengedIn = 0 } : own, currentAt);
     }
 
-    private sealed class WrongJournal(SeatHolder holder, Func<long> wallClock, SeatFlaw flaw) : DatabaseJournal(holder.Rows, holder)
+    private sealed class WrongJournal(SeatHolder holder, CommitTimes commits, Func<long> wallClock, SeatFlaw flaw)
+        : SeatJournal(holder, commits)
     {
         // Each process has its own wall clock, up to a minute ahead.
         private readonly long _offset = (long)((ulong)wallClock() % 61) * Schedule.Second;
+        private bool _isRetry;
 
         public override long NextSnapshotNumber() =>
             flaw == SeatFlaw.SnapshotsNumberedByTheClock ? wallClock() + _offset : base.NextSnapshotNumber();
 
-        protected override IEnumerable<Statement> ConfirmRows(Outcome outcome) =>
-            flaw == SeatFlaw.RowsNotConfirmed ? [] : base.ConfirmRows(outcome);
+        public override IEnumerable<Statement> ConfirmLatest(string stream, long number, Outcome outcome) =>
+            flaw == SeatFlaw.LatestSnapshotNotConfirmed ? [] : base.ConfirmLatest(stream, number, outcome);
+
+        protected override IEnumerable<Statement> Prepare(bool isRetry, Outcome attempt) =>
+            (_isRetry = isRetry) && flaw == SeatFlaw.FoundRowTrusted ? [] : base.Prepare(isRetry, attempt);
+
+        protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt) =>
+            flaw == SeatFlaw.RowsNotConfirmed ? []
+                : base.Confirm(batches, isDurable || (_isRetry && flaw == SeatFlaw.FoundRowTrusted), attempt);
+
+        protected override bool MayBeCancelled(bool hasStandby) => flaw != SeatFlaw.StandbyIgnored && hasStandby;
+
+        protected override bool IsStored(RowRange written) => flaw == SeatFlaw.OwnRowsNotCounted || base.IsStored(written);
+
+        protected override IEnumerable<RowRange> RowBefore(RowBatch batch) =>
+            flaw == SeatFlaw.RowBeforeNotChecked ? [] : base.RowBefore(batch);
+
+        protected override IEnumerable<Statement> ConfirmReplay(RowRange range, List<Row> found, Outcome outcome) =>
+            flaw is SeatFlaw.ReplayNotConfirmed or SeatFlaw.ReadsFirst ? [] : base.ConfirmReplay(range, found, outcome);
 
         protected override IEnumerable<Statement> ConfirmSnapshot(Outcome outcome) =>
             flaw == SeatFlaw.SnapshotsNotConfirmed ? [] : base.ConfirmSnapshot(outcome);

@@ -17,7 +17,6 @@ internal abstract class SeatProcess
 
     private readonly SeatKeeper _keeper;
     private readonly Clock _clock;
-    private readonly Dictionary<string, long> _last = [];
     private readonly HashSet<long> _proofs = [];
     private readonly HashSet<long> _exited = [];
     private Action? _endPause;
@@ -32,7 +31,7 @@ internal abstract class SeatProcess
         (Replicas, Name, Id) = (replicas, name, (long)replicas.World.Random.Next() | 1);
         _clock = new Clock(Random.Between(0, 1000 * Schedule.Second), Random.Pick([-1, 1]) * World.Plan.Drift);
         Holder = replicas.Cores.NewHolder(Id, replicas.Settings);
-        (_keeper, Journal) = (new SeatKeeper(Holder), replicas.Cores.NewJournal(Holder, () => World.Schedule.Now));
+        (_keeper, Journal) = (new SeatKeeper(Holder), replicas.Cores.NewJournal(Holder, replicas.Settings, () => World.Schedule.Now));
     }
 
     /// <inheritdoc cref="SeatSettings.TransactionStreams"/>
@@ -78,9 +77,6 @@ internal abstract class SeatProcess
     /// <summary>When its clock has last resumed, or will, in real time; null if the clock has never stopped.</summary>
     public long? ClockResumesAt { get; private set; }
 
-    /// <summary>When it has last learned of a failed statement, in real time.</summary>
-    public long FailedAt { get; private set; }
-
     /// <summary>Called once, when the next statement has left for the database.</summary>
     public Action? OnNextStatement { get; set; }
 
@@ -90,12 +86,12 @@ internal abstract class SeatProcess
     /// <inheritdoc cref="SeatKeeper.Farewell"/>
     public Farewell Farewell { get => _keeper.Farewell; set => _keeper.Farewell = value; }
 
+    public SeatJournal Journal { get; }
+
     protected Prng Random => World.Random;
 
-    private DatabaseJournal Journal { get; }
-
     /// <summary>The last row of a stream that its node has read or written.</summary>
-    public long LastOf(string stream) => _last.GetValueOrDefault(stream);
+    public long LastOf(string stream) => Math.Max(Holder.Seat!.RowBase, Journal.Rows.Highest(stream));
 
     /// <param name="proofs">The processes whose exit is proven on this host.</param>
     public virtual void Start(IEnumerable<long> proofs)
@@ -177,16 +173,28 @@ internal abstract class SeatProcess
     /// <summary>Runs a procedure beside the others, as a thread of the product does.</summary>
     public void Run(IEnumerable<Statement> procedure) => Run(procedure, mayWakeUp: false);
 
-    /// <summary>The node has read a stream.</summary>
-    public void Recovered(string stream, DatabaseContent read)
+    /// <summary>Loads streams and the latest snapshot through the product's journal, and has them checked.</summary>
+    /// <param name="streams">The streams.</param>
+    /// <param name="snapshot">Gets the snapshot, without its age; null if none is needed.</param>
+    /// <param name="outcome">Gets the failure.</param>
+    public IEnumerable<Statement> Recover(IReadOnlyList<string> streams, ReadSnapshot? snapshot, Outcome outcome)
     {
-        _last[stream] = Math.Max(Holder.Seat!.RowBase, read[stream].Highest);
-        Holder.Rows.Count(stream, read[stream].Highest);
+        foreach (var statement in outcome.Sequence([.. streams.Select(Load), _ => snapshot is null ? [] : LoadSnapshot(snapshot, outcome)]))
+            yield return statement;
+
+        // Only a mutant reads before it has the seat.
+        while (Holder.Phase == SeatPhase.Waiting && this is StandInProcess)
+            yield return new Pause(TimeSpan.FromSeconds(1));
+        if (!outcome.HasFailed && Holder.Phase == SeatPhase.Held)
+            Replicas.Checker.Recovered(this, streams);
+
+        Func<Outcome, IEnumerable<Statement>> Load(string stream) => _ => Journal.Load(stream, outcome);
     }
 
     /// <summary>Writes rows through the product's journal, and has them checked if they count.</summary>
     public IEnumerable<Statement> Write(IReadOnlyList<RowBatch> batches, Outcome outcome)
     {
+        var begunAt = World.Schedule.Now;
         foreach (var statement in Journal.Write(batches, outcome))
             yield return statement;
         if (outcome.HasFailed)
@@ -197,17 +205,15 @@ internal abstract class SeatProcess
         }
 
         foreach (var batch in batches)
-        {
-            _last[batch.Stream] = batch.Last;
-            Replicas.Checker.Counted(this, batch);
-        }
+            Replicas.Checker.Counted(this, batch, begunAt);
     }
 
     /// <summary>Saves a snapshot through the product's journal. Its age precedes it, so the checker can tell which is newer.</summary>
     public IEnumerable<Statement> Save(byte[] snapshot, Outcome outcome)
     {
         var age = (Holder.Seat!.TakenIn << 32) + ++_snapshots;
-        foreach (var statement in Journal.Save(Holder.Seat.Prefix + SnapshotStream, [.. BitConverter.GetBytes(age), .. snapshot], outcome))
+        byte[] content = [.. BitConverter.GetBytes(age), .. snapshot];
+        foreach (var statement in Journal.Save(Holder.Seat.Prefix + SnapshotStream, content, pieces: [], outcome))
             yield return statement;
         if (!outcome.HasFailed)
             Replicas.Checker.Saved(this, age);
@@ -230,6 +236,25 @@ internal abstract class SeatProcess
 
     protected virtual void StopNode()
     {
+    }
+
+    /// <summary>As the product does, it stores the snapshot again before it relies on it.</summary>
+    private IEnumerable<Statement> LoadSnapshot(ReadSnapshot read, Outcome outcome)
+    {
+        yield return read;
+        if (outcome.Fails(read))
+            yield break;
+
+        // An older snapshot is of the seat's former id.
+        if (read.Number <= Holder.Seat!.SnapshotBase)
+            (read.Number, read.Content) = (0, null);
+        foreach (var statement in Journal.ConfirmLatest(read.Stream, read.Number, outcome))
+            yield return statement;
+        if (outcome.HasFailed || Holder.Phase != SeatPhase.Held)
+            yield break;
+        Replicas.Checker.Loaded(this, read.Content is null ? 0 : BitConverter.ToInt64(read.Content));
+        foreach (var statement in (read.Content = read.Content?[sizeof(long)..]) is { } content ? Save(content, outcome) : [])
+            yield return statement;
     }
 
     /// <summary>After a loss, the keeper waits until the node has stopped.</summary>
@@ -270,8 +295,6 @@ internal abstract class SeatProcess
 
     private void Resume(ProcedureRun run, Statement? answered, bool mayWakeUp)
     {
-        if (answered?.Failure is not null)
-            FailedAt = World.Schedule.Now;
         if (Replicas.Cores.TimesFromTheAnswer)
             answered?.SentAt = Now;
         var next = run.Resume(Now);

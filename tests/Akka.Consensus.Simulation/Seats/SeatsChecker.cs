@@ -10,7 +10,10 @@ namespace Akka.Consensus.Simulation.Seats;
 internal sealed record SeatHistory
 {
     /// <summary>Each row that was the last one of the table of seats.</summary>
-    public ImmutableList<SeatTable> Tables { get; init; } = [SeatTable.Empty];
+    public ImmutableSortedDictionary<long, SeatTable> Tables { get; init; } =
+        ImmutableSortedDictionary<long, SeatTable>.Empty.Add(0, SeatTable.Empty);
+
+    public SeatTable Table { get; init; } = SeatTable.Empty;
 
     /// <summary>The last counted batch of each id and stream.</summary>
     public ImmutableDictionary<(NodeId Id, string Stream), RowBatch> Rows { get; init; } = [];
@@ -34,18 +37,37 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     public const string OneFounder = "H6";
     public const string Kept = "H7";
     public const string EndsInTime = "H8";
+    public const string NoFalseLoss = "H9";
 
     // The content at the moment when a process lost its seat, or released it.
     private readonly Dictionary<long, DatabaseContent> _fences = [];
 
-    public SeatHistory History { get; set; } = new();
+    private long? _lostAt;
 
-    /// <summary>When the database was restored under running processes; null if it was not, or they have all been stopped since.</summary>
-    public long? RestoredAt { get; set; }
+    // Whether a row of the table was written on top of an older one than the last, after a loss.
+    private bool _isForked;
 
-    public SeatTable Table => History.Tables[^1];
+    public SeatHistory History { get; private set; } = new();
+
+    /// <summary>Whether the database has lost commits among other faults, so that a holder may stop before it has repaired them.</summary>
+    public bool MayLoseVotes { get; set; }
+
+    public SeatTable Table => History.Table;
 
     private World World => replicas.World;
+
+    /// <summary>The database has lost rows under running processes.</summary>
+    public void Lose() => _lostAt = World.Schedule.Now;
+
+    /// <summary>No process runs that remembers anything after this history.</summary>
+    public void GoBackTo(SeatHistory history) => (History, MayLoseVotes, _isForked) = (history, false, false);
+
+    /// <summary>Whether a database has the table, and all that counts of the held seats.</summary>
+    public bool IsComplete(DatabaseContent content) => content[SeatTable.Stream].Highest == Table.Number
+        && replicas.Processes.Where(process => process.IsActive).All(process => AgeOf(process.Holder.Seat!, content)
+            >= History.Snapshots.GetValueOrDefault(process.Holder.Seat!.Id) && process.Journal.Rows.Whole()
+                .SelectMany(range => process.Journal.Rows.Read(range.Stream, range.First, range.Last))
+                .All(row => content[row.Stream].Includes(new RowBatch(row.Stream, row.Number, [row.Content]))));
 
     public void Changed(Statement statement, DatabaseContent before)
     {
@@ -54,13 +76,15 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
             var isTable = batch.Stream == SeatTable.Stream;
             if (batch.Last < before[batch.Stream].Tombstone)
                 World.Probes.Hit(isTable ? SeatsProbe.DeletedTableWasInsertedAgain : SeatsProbe.TrimmedRowWasInserted);
-            if (isTable && batch.First == Table.Next)
+            if (isTable && batch.First == Table.Next && !_isForked)
                 Advance(SeatTable.Parse(batch.First, batch.Rows[0]));
+            else if (isTable && batch.First > before[batch.Stream].Highest)
+                _isForked = true;
         }
         else if (statement is StoreSnapshot or DeleteOlderSnapshots)
         {
-            foreach (var seat in Table.Seats)
-                CheckSnapshot(seat, replicas.Database.Content);
+            foreach (var seat in Table.Seats.Where(seat => AgeOf(seat, replicas.Database.Content) < AgeOf(seat, before)))
+                CheckSnapshot(seat, AgeOf(seat, replicas.Database.Content));
         }
     }
 
@@ -68,7 +92,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     public void Stepped(SeatProcess process, Statement? next)
     {
         var (holder, seen) = (process.Holder, process.Holder.View.Table);
-        if (next is ReadHighest && (seen.Number > Table.Number || !seen.Seats.SequenceEqual(History.Tables[(int)seen.Number].Seats)))
+        if (next is CheckSeats && History.Tables.GetValueOrDefault(seen.Number)?.Seats.SequenceEqual(seen.Seats) != true)
             Violate(Original, $"{process.Name} trusts a row {seen.Number} that never was the table of seats");
         if (process.HasHold)
             CheckHold(process);
@@ -79,30 +103,37 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
             else if (History.Founder != id)
                 Violate(OneFounder, $"{id} may bootstrap, and so might {History.Founder}");
         }
-
-        if (next is InsertRows { Batch.Stream: not SeatTable.Stream and var stream } && process.FailedAt > RestoredAt
-            && process.LastOf(stream) > Math.Max(holder.Seat!.RowBase, replicas.Database.Content[stream].Highest))
-            World.Violate(NoGap, $"{process.Name} writes to {stream} after a failure, although row {process.LastOf(stream)} is missing");
     }
 
-    public void Recovered(SeatProcess process, DatabaseContent read)
+    public void Recovered(SeatProcess process, IReadOnlyList<string> streams)
     {
-        var seat = process.Holder.Seat!;
-
         // A process that has lost its seat again may read before its successor writes. Nothing that it does counts.
         if (_fences.ContainsKey(process.Id))
             return;
-        var counted = History.Rows.Where(last => last.Key.Id == seat.Id).Select(last => last.Value);
-        if (counted.Where(batch => !read[batch.Stream].Includes(batch)).MinBy(batch => batch.Stream, StringComparer.Ordinal) is { } missed)
-            Violate(ReadsAll, $"{process.Name} has not read row {missed.Last} of {missed.Stream}, which counts");
-
-        CheckSnapshot(seat, read);
+        foreach (var batch in streams.Select(stream => History.Rows.GetValueOrDefault((process.Holder.Seat!.Id, stream))).OfType<RowBatch>())
+        {
+            var read = process.Journal.Rows.Read(batch.Stream, batch.Last, long.MaxValue, max: 1);
+            if (read is not [var row] || (row.Number == batch.Last && !row.Content.SequenceEqual(batch.Rows[^1])))
+                ViolateForVotes(ReadsAll, $"{process.Name} has not read row {batch.Last} of {batch.Stream}, which counts");
+        }
     }
 
-    public void Counted(SeatProcess process, RowBatch batch)
+    /// <summary>A process has read a snapshot of some age, or 0 for none.</summary>
+    public void Loaded(SeatProcess process, long age)
+    {
+        if (!_fences.ContainsKey(process.Id))
+            CheckSnapshot(process.Holder.Seat!, age);
+    }
+
+    public void Counted(SeatProcess process, RowBatch batch, long begunAt)
     {
         if (_fences.TryGetValue(process.Id, out var fence) && !fence[batch.Stream].Includes(batch))
-            Violate(Fenced, $"{process.Name} counts row {batch.Last} of {batch.Stream}, which was stored after it had lost the seat");
+            ViolateForVotes(Fenced, $"{process.Name} counts row {batch.Last} of {batch.Stream}, which was stored after it had lost the seat");
+        var (stored, previous) = (replicas.Database.Content[batch.Stream], batch.First - 1);
+        if (!(_lostAt >= begunAt) && !stored.Includes(batch))
+            Violate(ReadsAll, $"{process.Name} counts row {batch.Last} of {batch.Stream}, which a failover could lose");
+        if (_lostAt < begunAt && previous > Math.Max(process.Holder.Seat!.RowBase, stored.Tombstone) && !stored.Rows.ContainsKey(previous))
+            Violate(NoGap, $"{process.Name} counts row {batch.First} of {batch.Stream}, although the row before is missing");
         var key = (process.Holder.Seat!.Id, batch.Stream);
         if (batch.Last > (History.Rows.GetValueOrDefault(key)?.Last ?? 0))
             History = History with { Rows = History.Rows.SetItem(key, batch) };
@@ -112,7 +143,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     {
         var seat = process.Holder.Seat!;
         if (_fences.TryGetValue(process.Id, out var fence) && AgeOf(seat, fence) < age)
-            Violate(Fenced, $"{process.Name} counts a snapshot that was stored after it had lost the seat");
+            ViolateForVotes(Fenced, $"{process.Name} counts a snapshot that was stored after it had lost the seat");
         if (age > History.Snapshots.GetValueOrDefault(seat.Id))
             History = History with { Snapshots = History.Snapshots.SetItem(seat.Id, age) };
     }
@@ -127,10 +158,10 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     private static long AgeOf(Seat seat, DatabaseContent content) =>
         content[seat.Prefix + SeatProcess.SnapshotStream].LatestSnapshot is { } latest ? BitConverter.ToInt64(latest) : 0;
 
-    private void CheckSnapshot(Seat seat, DatabaseContent content)
+    private void CheckSnapshot(Seat seat, long age)
     {
-        if (AgeOf(seat, content) < History.Snapshots.GetValueOrDefault(seat.Id))
-            Violate(ReadsAll, $"the latest snapshot of {seat.Id} is older than one that counts");
+        if (age < History.Snapshots.GetValueOrDefault(seat.Id))
+            ViolateForVotes(ReadsAll, $"the latest snapshot of {seat.Id} is older than one that counts");
     }
 
     private void CheckHold(SeatProcess process)
@@ -166,9 +197,19 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         // A process may lose a seat before it has learned of its take, and then take another.
         foreach (var seat in next.Seats)
             _fences.Remove(seat.Holder);
-        History = History with { Tables = History.Tables.Add(next) };
+        if (next.Loss?.NoticedIn == next.Number)
+            CheckLoss(next.Loss);
+        History = History with { Tables = History.Tables.Add(next.Number, next), Table = next };
         var seats = string.Join("; ", next.Seats.Select(Describe));
-        World.Trace.Note("table", $"{next.Number}: voters {string.Join(' ', next.Voters)}; {seats}");
+        World.Trace.Note("table", $"{next.Number}: voters {string.Join(' ', next.Voters)}; {seats}; {next.Loss}");
+    }
+
+    private void CheckLoss(DataLoss loss)
+    {
+        World.Probes.Hit(loss.IsDeletion ? SeatsProbe.DeletedRowsWereRecorded : SeatsProbe.LostCommitsWereRecorded);
+        var mayBeMisled = loss.IsDeletion && replicas.Database.Servers.HasUsedFormerPrimary;
+        if (_lostAt is null && !World.IsExcused(Excuse.FormerPrimaryHasNoRowToUpdate, mayBeMisled))
+            World.Violate(NoFalseLoss, $"{loss} is recorded, although the database has lost nothing");
     }
 
     private void CheckDiscard(Seat seat)
@@ -178,7 +219,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         if (!membership().Retired.Contains(seat.Id))
             Violate(Kept, $"the journal of {seat.Id} is discarded, although the group has not removed it");
         else if (hasTransactions && !seat.IsHandedOver && !seat.IsDamaged)
-            Violate(Kept, $"the journal of {seat.Id} is discarded with its transactions");
+            ViolateForVotes(Kept, $"the journal of {seat.Id} is discarded with its transactions");
     }
 
     private string Describe(Seat seat)
@@ -193,9 +234,15 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         string NameOf(long process) => process == 0 ? "free" : replicas.Names[process];
     }
 
+    private void ViolateForVotes(string rule, string what)
+    {
+        if (!World.IsExcused(Excuse.HolderStoppedBeforeItsRepair, MayLoseVotes))
+            Violate(rule, what);
+    }
+
     private void Violate(string rule, string what)
     {
-        if (!World.IsExcused(Excuse.DatabaseWasRestoredUnderHolders, RestoredAt is not null))
+        if (!World.IsExcused(Excuse.TableWasChangedBeforeItsRepair, MayLoseVotes && _isForked))
             World.Violate(rule, what);
     }
 }

@@ -35,10 +35,17 @@ internal sealed record SeatsPlan(long Wait, int Replicas, FaultPlan Faults)
             new(Fault.Leave, Measure.Interval, 80, 3 * wait, 4 * Second),
             new(Fault.RevertedDisk, Measure.Interval, 30, 15 * wait, 5 * wait),
             new(Fault.FlippedBit, Measure.Interval, 25, 5 * wait, wait),
+            new(Fault.LaggingStandby, Measure.Interval, 50, 4 * wait, wait / 2),
+            new(Fault.LostStandby, Measure.Interval, 50, 5 * wait, wait),
         ];
+
+        // A stopped clock also hides that a commit was slow.
+        var rates = Add(FaultRates.None, rows, random);
+        if (rates[Fault.LostStandby] > 0)
+            rates = rates.Without(Fault.ExcessiveDrift);
         return new SeatsPlan(wait, (int)random.Between(1, MostReplicas), new FaultPlan
         {
-            Rates = Add(FaultRates.None, rows, random),
+            Rates = rates,
             Drift = random.Pick([10_000, 50_000]),
             DelayMax = random.Pick([3, 10, 50]) * Schedule.Millisecond,
             FaultyTime = random.Between(12, 24) * wait,

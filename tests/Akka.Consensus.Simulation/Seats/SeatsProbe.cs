@@ -12,8 +12,12 @@ internal enum SeatsProbe
     LateInsertTookTheRowsOfASuccessor,
     SeatGotANewId,
     RemovedSeatWasTakenForItsTransactions,
-    OlderTableWasNoticed,
-    MissingRowsWereNoticed,
+    CommitWasCancelled,
+    StandbyWasReached,
+    FormerPrimaryWasReached,
+    LostCommitsWereRecorded,
+    DeletedRowsWereRecorded,
+    SurvivorExitedForARollback,
 }
 
 internal static class SeatsProbes
@@ -24,7 +28,6 @@ internal static class SeatsProbes
         ("was given up", SeatsProbe.HolderLearnedOfItsTakeover),
         ("not available after all", SeatsProbe.ReservationWasInVain),
         ("free voter's seat", SeatsProbe.LearnerRestartedForAVotersSeat),
-        ("older table", SeatsProbe.OlderTableWasNoticed),
-        ("lacks the last rows", SeatsProbe.MissingRowsWereNoticed),
+        ("too few voters still had them", SeatsProbe.SurvivorExitedForARollback),
     ];
 }

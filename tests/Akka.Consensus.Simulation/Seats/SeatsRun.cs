@@ -10,7 +10,7 @@ namespace Akka.Consensus.Simulation.Seats;
 /// <remarks>
 /// Unlike <see cref="Joint.JointRun"/>, it has only a stand-in for Paxos. That makes it fast enough for races that take hundreds of seeds,
 /// and for tables of hundreds of rows. It also has the faults that void the guarantees of Paxos or of reads: stopped clocks, damaged
-/// journals, and a restore under running replicas.
+/// journals, and a restore while replicas come and go.
 /// </remarks>
 internal sealed class SeatsRun
 {
@@ -72,8 +72,8 @@ internal sealed class SeatsRun
 
         // The first further replicas may get removed seats, and restart after handing over their transactions.
         _replicas.Wanted = SeatsPlan.MostReplicas;
-        if (Recover())
-            DeployCalmly();
+        if (Recover() && DeployCalmly())
+            LoseRows();
 
         bool Recover() => Demand(Recovers, 3 * Wait + 30 * Second, () => IsServing && _group.Membership.Voters.All(IsHeld));
 
@@ -97,25 +97,55 @@ internal sealed class SeatsRun
         _isRestoring = true;
         var isCareless = Random.Percent(60);
         if (isCareless)
-            Load(restoredAt: World.Schedule.Now);
+        {
+            Load(keepsStatements: Random.Percent(50));
+            Checker.Lose();
+            Checker.MayLoseVotes = true;
+        }
+
         World.Schedule.After(isCareless ? Random.Between(Wait, 3 * Wait) : 0, () =>
         {
             Processes.ForEach(process => process.Exit("is stopped for the restore"));
             _replicas.IsSuspended = true;
-            Load(restoredAt: null);
+            Load(keepsStatements: false);
+            Checker.GoBackTo(_dumps[^1].Seats);
+            _group.History = _dumps[^1].Group;
             World.Schedule.After(Second, () => _isRestoring = _replicas.IsSuspended = false);
         });
 
-        void Load(long? restoredAt)
+        void Load(bool keepsStatements)
         {
             World.Faults.Note(Fault.RevertedDisk, "database", "is restored");
-            Database.Restore(_dumps[^1].Content);
-            Database.TakeAway(Random.Between(2 * Second, Wait));
-            (Checker.History, Checker.RestoredAt, _group.History) = (_dumps[^1].Seats, restoredAt, _dumps[^1].Group);
+            Database.Restore(_dumps[^1].Content, keepsStatements);
+            if (!keepsStatements)
+                Database.TakeAway(Random.Between(2 * Second, Wait));
         }
     }
 
-    private void DeployCalmly()
+    /// <summary>The successors of all replicas then read what was written again.</summary>
+    private void LoseRows()
+    {
+        var (losses, earlier) = (new RowLosses(_replicas, Random), Database.Content);
+        World.Pass(Random.Between(1, Wait));
+        if (Random.Percent(30) && !Scale(4))
+            return;
+        
+        // Each process has seen the last row of the table by then.
+        World.Pass(5 * Second);
+        if (Random.Percent(50))
+            losses.GoBackTo(earlier);
+        else
+            losses.Delete();
+        if (!Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired) || !Scale(0) || !Scale(3) || !Scale(0))
+            return;
+        losses.DeleteTable();
+        _replicas.Wanted = 1;
+        World.Pass(Second);
+        var process = Processes[0];
+        Demand(RowLosses.NoFounding, 2 * Wait, () => process is { IsUp: false, Holder.Seat: null });
+    }
+
+    private bool DeployCalmly()
     {
         var (first, seats) = (Checker.Table.Number, Checker.Table.Seats.Length);
         while (Checker.Table.Number < first + 2 * SeatView.KeptRows)
@@ -123,7 +153,7 @@ internal sealed class SeatsRun
             // The oldest replicas stop first, so the last step is a blue/green deployment.
             int[] steps = [Random.Pick([0, 1, 2, 3]), Random.Pick([1, 3]), 3, SeatsPlan.MostReplicas, 3];
             if (!Array.TrueForAll(steps, Scale))
-                return;
+                return false;
         }
 
         if (Checker.Table.Seats.Length > seats)
@@ -137,6 +167,7 @@ internal sealed class SeatsRun
         World.Pass(Wait);
         if (Checker.Table.Number != idle)
             World.Violate(Bounded, "an idle group has changed the table of seats");
+        return true;
     }
 
     private bool Scale(int replicas)

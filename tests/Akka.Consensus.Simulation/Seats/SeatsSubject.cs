@@ -14,16 +14,17 @@ internal sealed class SeatsSubject : Subject
     public override IReadOnlyList<string> Oracles { get; } =
     [
         SeatsChecker.OneHolder, SeatsChecker.Original, SeatsChecker.ReadsAll, SeatsChecker.Fenced, SeatsChecker.NoGap,
-        SeatsChecker.OneFounder, SeatsChecker.Kept, SeatsChecker.EndsInTime, SeatsRun.Recovers, SeatsRun.NoWait, SeatsRun.Bounded,
+        SeatsChecker.OneFounder, SeatsChecker.Kept, SeatsChecker.EndsInTime, SeatsChecker.NoFalseLoss, SeatsRun.Recovers, SeatsRun.NoWait,
+        SeatsRun.Bounded, RowLosses.Repairs, RowLosses.NoFounding,
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("rule 1: seat taken after half the wait", SeatFlaw.TakesEarly, SeatsChecker.OneHolder),
         New("rule 1: overlapping waits added", SeatFlaw.AddsOverlappingWaits, SeatsChecker.OneHolder),
-        New("rule 1: deleted row trusted", SeatFlaw.TrustsDeletedRows, SeatsChecker.Original),
         New("rule 2: journal read before the take", SeatFlaw.ReadsFirst, SeatsChecker.ReadsAll),
         New("rule 3: write not confirmed", SeatFlaw.RowsNotConfirmed, SeatsChecker.Fenced),
+        New("rule 3: own rows not counted", SeatFlaw.OwnRowsNotCounted, SeatsChecker.Fenced),
         New("rule 4: hold confirmed despite a challenge", SeatFlaw.ChallengeIgnored, SeatsChecker.OneHolder),
         New("rule 4: clock drift ignored", SeatFlaw.DriftIgnored, SeatsChecker.OneHolder),
         New("rule 4: hold timed from the answer", SeatFlaw.HoldTimedFromTheAnswer, SeatsChecker.EndsInTime),
@@ -31,7 +32,17 @@ internal sealed class SeatsSubject : Subject
         New("rule 5: snapshot not confirmed", SeatFlaw.SnapshotsNotConfirmed, SeatsChecker.Fenced),
         New("rule 6: hold lasts beyond the release", SeatFlaw.HoldsWhileReleasing, SeatsChecker.OneHolder),
         New("rule 7: any id of the first seat bootstraps", SeatFlaw.AnyIdOfTheFirstSeatFounds, SeatsChecker.OneFounder),
-        New("rule 9: rows not checked after a failure", SeatFlaw.RowsNotChecked, SeatsChecker.NoGap),
+        New("rule 7: group bootstrapped beside rows of seats", SeatFlaw.FoundsBesideRemains, SeatsChecker.Original),
+        New("rule 9: read renews the hold", SeatFlaw.ReadRenewsTheHold, SeatsChecker.EndsInTime),
+        New("rule 9: cancelled update trusted", SeatFlaw.CancelledUpdateTrusted, SeatsChecker.Original),
+        New("rule 9: slow insert trusted", SeatFlaw.CancelledInsertTrusted, SeatsChecker.ReadsAll),
+        New("rule 9: quick insert trusted despite a standby", SeatFlaw.StandbyIgnored, SeatsChecker.ReadsAll),
+        New("rule 9: row found by a retry trusted", SeatFlaw.FoundRowTrusted, SeatsChecker.ReadsAll),
+        New("rule 9: replay not confirmed", SeatFlaw.ReplayNotConfirmed, SeatsChecker.ReadsAll),
+        New("rule 9: latest snapshot not confirmed", SeatFlaw.LatestSnapshotNotConfirmed, SeatsChecker.ReadsAll),
+        New("rule 10: row before a write not checked", SeatFlaw.RowBeforeNotChecked, SeatsChecker.NoGap),
+        New("rule 10: old rows never counted", SeatFlaw.NeverAudits, RowLosses.Repairs),
+        New("rule 10: rows never written again", SeatFlaw.NeverRewrites, RowLosses.Repairs),
         New("journal of a member discarded", SeatFlaw.DiscardsMembers, SeatsChecker.Kept),
         New("journal with transactions discarded", SeatFlaw.DiscardsTransactions, SeatsChecker.Kept),
         New("silent seat never taken", SeatFlaw.NeverTakes, SeatsRun.Recovers),

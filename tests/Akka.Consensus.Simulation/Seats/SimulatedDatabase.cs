@@ -6,9 +6,13 @@ namespace Akka.Consensus.Simulation.Seats;
 /// <summary>The application's database, and the connections to it. It executes each statement atomically, at some moment.</summary>
 /// <param name="world">The world.</param>
 /// <param name="longest">The longest delay of a slow statement. A late one may take several times as long.</param>
-internal sealed class SimulatedDatabase(World world, long longest)
+/// <param name="reportsStandby">Whether a check shows that commits wait for a standby. Only then does an operator cancel inserts.</param>
+internal sealed class SimulatedDatabase(World world, long longest, bool reportsStandby)
 {
-    private const long Timeout = 2 * Schedule.Second;
+    /// <summary>The timeout of the drivers.</summary>
+    public const long Timeout = 2 * Schedule.Second;
+
+    private const string Duplicate = "The unique index has refused a row.";
 
     private readonly Dictionary<string, long> _awayUntil = [];
     private readonly List<(string Process, Statement Statement)> _late = [];
@@ -16,20 +20,20 @@ internal sealed class SimulatedDatabase(World world, long longest)
     private long _awayForAllUntil;
     private int _slow;
 
-    // A restore ends all connections, with the statements that are under way.
+    // A restore or a failover ends all connections, with the statements that are under way, unless a pooler keeps them.
     private int _restores;
 
-    /// <summary>Raised after a statement has changed the content. The argument is the content before.</summary>
-    public event Action<Statement, DatabaseContent>? Changed;
+    public DatabaseServers Servers { get; } = new(world);
 
-    public DatabaseContent Content { get; private set; } = DatabaseContent.Empty;
+    /// <inheritdoc cref="DatabaseServers.Durable"/>
+    public DatabaseContent Content => Servers.Durable;
 
     /// <summary>Whether no slow statement or slow answer is under way.</summary>
     public bool IsCalm => _slow == 0;
 
     private Prng Random => world.Disks;
 
-    /// <summary>When the database has last looked up the highest row of the table of seats for a process.</summary>
+    /// <summary>When the primary has last looked up the table of seats for a process.</summary>
     public long TableReadAt(string process) => _tableReadAt.GetValueOrDefault(process);
 
     /// <summary>Makes the database unreachable for one process, or for all.</summary>
@@ -47,11 +51,21 @@ internal sealed class SimulatedDatabase(World world, long longest)
         _awayForAllUntil = 0;
         _awayUntil.Clear();
         _late.Clear();
+        Servers.AttachStandby();
+        Servers.RouteAllToThePrimary();
     }
 
-    public void Restore(DatabaseContent dump)
+    public void Restore(DatabaseContent dump, bool keepsStatements = false)
     {
-        (Content, _restores) = (dump, _restores + 1);
+        Servers.Load(dump);
+        Servers.RouteAllToThePrimary();
+        if (!keepsStatements)
+            EndConnections();
+    }
+
+    public void EndConnections()
+    {
+        _restores++;
         _late.Clear();
     }
 
@@ -59,37 +73,8 @@ internal sealed class SimulatedDatabase(World world, long longest)
     public void Send(string process, Statement statement, Action answered)
     {
         var restores = _restores;
-        if (statement is ReadRow { Stream: SeatTable.Stream } read && FindLateInsert(read) is { } late && Random.Percent(10))
-        {
-            world.Faults.Note(Fault.SlowWrite, process, $"waits until row {read.Number} has been deleted and inserted again");
-            _late.Remove((process, late));
-            Stall(read.Number, late);
-        }
-        else
-        {
-            Transmit(process, Arrive);
-        }
-
-        // Chance alone would hardly ever produce this order.
-        void Stall(long row, Statement insert)
-        {
-            if (world.Faults.IsOver || restores != _restores)
-            {
-                Arrive();
-            }
-            else if (Content[SeatTable.Stream].Tombstone > row)
-            {
-                Execute(process, insert);
-                Arrive();
-            }
-            else
-            {
-                world.Schedule.After(Schedule.Second, () => Stall(row, insert));
-            }
-        }
-
-        InsertRows? FindLateInsert(ReadRow of) => _late.Where(late => late.Process == process).Select(late => late.Statement)
-            .OfType<InsertRows>().FirstOrDefault(insert => (insert.Batch.Stream, insert.Batch.First) == (of.Stream, of.Number));
+        (statement as CheckRows)?.HasStandby = reportsStandby;
+        Transmit(process, Arrive);
 
         void Arrive()
         {
@@ -105,24 +90,76 @@ internal sealed class SimulatedDatabase(World world, long longest)
                 ExecuteLater();
                 Fail(Timeout);
             }
+            else if (Servers.Route(process, statement) is { } stale)
+            {
+                ReachStale(stale);
+            }
             else
             {
-                statement.Failure = Execute(process, statement) ? null : "The unique index has refused a row.";
-                Content.Answer(statement);
-                if (statement is ReadHighest { Stream: SeatTable.Stream })
-                    _tableReadAt[process] = world.Schedule.Now;
-
-                // A late insert is most dangerous just after a journal has been read.
-                if (statement is ReadJournal && Random.Percent(20))
-                    ExecuteLate(_ => true);
-                if (Strikes(Fault.Doubling, process, "sends a statement twice"))
-                    ExecuteLater();
-                if (Strikes(Fault.FailedWrite, process, "loses an answer"))
-                    Fail(Timeout);
-                else
-                    Transmit(process, answered);
+                ReachPrimary();
             }
         }
+
+        void ReachPrimary()
+        {
+            var primary = Servers.Visible;
+            primary.Answer(statement);
+            if (statement is CheckSeats)
+                _tableReadAt[process] = world.Schedule.Now;
+            if (!Servers.LacksStandby || !primary.Commits(statement))
+            {
+                Complete();
+                return;
+            }
+
+            // The rows stay invisible until the driver cancels the wait. The server that has answered a check must also commit it.
+            var promotions = Servers.Promotions;
+            world.Schedule.After(CancelledAfter(), () =>
+            {
+                if (Servers.LacksStandby)
+                    world.Probes.Hit(SeatsProbe.CommitWasCancelled);
+                if (restores != _restores || (statement is CheckRows && promotions != Servers.Promotions))
+                    Fail(after: 0);
+                else
+                    Complete();
+            });
+        }
+
+        void Complete()
+        {
+            statement.Failure = Execute(process, statement) ? null : Duplicate;
+
+            // A late insert is most dangerous just after a journal has been read.
+            if (statement is CheckSeats { Ranges: [.., { Last: long.MaxValue }] } && Random.Percent(10))
+                ExecuteLate(_ => true);
+            if (Strikes(Fault.Doubling, process, "sends a statement twice"))
+                ExecuteLater();
+            if (Strikes(Fault.FailedWrite, process, "loses an answer"))
+                Fail(Timeout);
+            else
+                Transmit(process, answered);
+        }
+
+        void ReachStale(StaleServer server)
+        {
+            world.Probes.Hit(server.IsFormerPrimary ? SeatsProbe.FormerPrimaryWasReached : SeatsProbe.StandbyWasReached);
+            if (!server.IsFormerPrimary && DatabaseContent.IsWrite(statement))
+            {
+                statement.Failure = "The server is read-only.";
+                Transmit(process, answered);
+                return;
+            }
+
+            server.Content.Answer(statement);
+            var (commits, after) = (server.Content.Commits(statement), server.Content.After(statement));
+            (statement.Failure, server.Content) = (after is null ? Duplicate : null, after ?? server.Content);
+            world.Schedule.After(commits ? CancelledAfter() : 0, () => Transmit(process, answered));
+        }
+
+        // The application's timeout for the plugin's statements is at least a second.
+        long CancelledAfter() => statement is CheckRows { Update: { } update }
+            ? (long)update.Timeout.TotalMicroseconds
+            : Random.Between(reportsStandby && Random.Percent(50) ? 1 : Schedule.Second, reportsStandby ? Schedule.Second : Timeout);
 
         void Fail(long after)
         {
@@ -132,7 +169,7 @@ internal sealed class SimulatedDatabase(World world, long longest)
 
         void ExecuteLater()
         {
-            if (statement is ReadHighest or ReadRow or ReadJournal)
+            if (statement is CheckRows || !DatabaseContent.IsWrite(statement))
                 return;
             _late.Add((process, statement));
             world.Schedule.After(Random.Between(1, Random.Pick([Timeout, longest, 8 * longest])), () => ExecuteLate(statement.Equals));
@@ -159,15 +196,11 @@ internal sealed class SimulatedDatabase(World world, long longest)
 
     private bool Execute(string process, Statement statement)
     {
-        var (before, after) = (Content, Content.After(statement));
-        if (ReferenceEquals(before, after))
+        if (statement is CheckRows || !DatabaseContent.IsWrite(statement))
             return true;
-        world.Trace.Note(process, $"{(after is null ? "fails to" : "does")} {Describe(statement)}");
-        if (after is null)
-            return false;
-        Content = after;
-        Changed?.Invoke(statement, before);
-        return true;
+        var isRefused = Servers.Visible.After(statement) is null;
+        world.Trace.Note(process, $"{(isRefused ? "fails to" : "does")} {Describe(statement)}");
+        return Servers.Execute(statement);
     }
 
     private void Transmit(string process, Action arrived)

@@ -15,6 +15,7 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
 
     private NodeStatus _status = NodeStatus.Starting;
     private bool _hasRecovered;
+    private bool _hasSnapshot;
 
     public override bool HasRecovered => _hasRecovered;
 
@@ -57,13 +58,11 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
 
     private IEnumerable<Statement> Recover()
     {
-        var (seat, read) = (Holder.Seat!, new ReadJournal());
-        yield return read;
-        if (Holder.Rows.HasFailed(read, new Outcome()))
-            yield break;
-        while (Holder.Phase == SeatPhase.Waiting)
-            yield return Wait(Schedule.Second);
-        if (Holder.Phase != SeatPhase.Held)
+        var (seat, outcome) = (Holder.Seat!, new Outcome());
+        var snapshot = _hasSnapshot ? null : new ReadSnapshot(seat.Prefix + SnapshotStream);
+        foreach (var statement in Recover([.. Streams.Select(stream => seat.Prefix + stream)], snapshot, outcome))
+            yield return statement;
+        if (outcome.HasFailed || Holder.Phase != SeatPhase.Held)
             yield break;
         if (group.IsDamaged(seat.Id))
         {
@@ -71,10 +70,7 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
             yield break;
         }
 
-        foreach (var stream in Streams)
-            Recovered(seat.Prefix + stream, read.Content);
-        Replicas.Checker.Recovered(this, read.Content);
-        _hasRecovered = true;
+        _hasRecovered = _hasSnapshot = true;
     }
 
     private IEnumerable<Statement> Write()
@@ -88,9 +84,8 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
         _hasRecovered = !outcome.HasFailed;
         if (outcome.HasFailed || !Random.Percent(30))
             yield break;
-        var trim = new DeleteRows(batches[0].Stream, upTo: batches[0].Last - 1);
-        yield return trim;
-        Holder.Rows.HasFailed(trim, outcome);
+        foreach (var statement in Journal.Delete(batches[0].Stream, upTo: batches[0].Last - 1, outcome))
+            yield return statement;
     }
 
     private RowBatch NextBatch(string stream) => new(stream, LastOf(stream) + 1,

@@ -75,10 +75,10 @@ public sealed class SeatShellSpec : TestBed
     }
 
     [Fact]
-    public async Task A_read_should_confirm_the_hold_from_the_time_before_it_was_sent()
+    public async Task An_update_should_confirm_the_hold_from_the_time_before_it_was_sent()
     {
-        var (replica, answer) = (await StartAsync(), new TaskCompletionSource());
-        var read = await _faults.DelayAnswerAsync<ReadHighest>(highest => highest.Stream == SeatTable.Stream, answer.Task);
+        var (replica, answer) = (await StartAsync("seats.takeover-wait = 18s"), new TaskCompletionSource());
+        var read = await _faults.DelayAnswerAsync<CheckSeats>(check => check.Update is not null, answer.Task);
         var executedBy = JournalHold.Now;
 
         answer.SetResult();
@@ -107,7 +107,7 @@ public sealed class SeatShellSpec : TestBed
     }
 
     [Fact]
-    public async Task A_holder_should_stop_if_the_database_loses_rows_that_it_has_only_recovered()
+    public async Task A_holder_should_write_rows_again_that_it_has_only_recovered()
     {
         await using (var former = await StartAsync())
         {
@@ -117,13 +117,12 @@ public sealed class SeatShellSpec : TestBed
 
         var replica = await StartAsync();
         await replica.TokenAsync();
-        var (consensus, journal) = (replica.Consensus, JournalExtension.Get(replica.System).Journal);
+        var journal = JournalExtension.Get(replica.System).Journal;
         Assert.Equal(1, await journal.Thread.RunAsync(() => journal.Highest("role")));
 
         SqlitePluginSpec.Execute(Connection, "DELETE FROM journal WHERE persistence_id LIKE '%/role'");
-        await _faults.FailAsync<ReadHighest>(_ => true);
 
-        Assert.Contains("lacks the last rows", await consensus.Failed.WaitAsync(Patience), StringComparison.Ordinal);
+        await UntilAsync(() => SqlitePluginSpec.Execute(Connection, "SELECT count(*) FROM journal WHERE persistence_id LIKE '%/role'") is 1L);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
@@ -79,22 +80,54 @@ public abstract class SeatSpec : TestBed
     }
 
     [Fact]
-    public async Task A_holder_should_stop_if_the_database_returns_without_its_last_rows()
+    public async Task A_group_should_keep_lost_commits_and_report_them_until_an_operator_clears_that()
     {
         var replica = await StartAsync();
-        await replica.TokenAsync();
-        var (consensus, locks) = (replica.Consensus, replica.Locks);
-        RefuseInserts();
-        using var stop = new CancellationTokenSource();
-        var waiting = locks.Get("b").AcquireAsync(Patience, stop.Token);
-        await UntilAsync(() => consensus.JournalProblem is not null);
+        await using var held = await replica.Locks.Get("held").AcquireAsync(Patience);
 
         Execute($"DELETE FROM journal WHERE {OfAcceptor} AND sequence_number > 2");
 
-        Assert.Contains("lacks the last rows", await consensus.Failed.WaitAsync(Patience), StringComparison.Ordinal);
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<Exception>(() => waiting);
-        AllowInserts();
+        var token = await replica.TokenAsync();
+        Assert.False(held.Lost.IsCancellationRequested);
+        await UntilAsync(() => replica.Log.Any(line => line.Contains("has lost commits", StringComparison.Ordinal)));
+        var number = replica.Keeper.Read(holder => holder.View.Table.Loss!.NoticedIn);
+        await replica.DisposeAsync();
+        await using (var next = await StartAsync())
+        {
+            Assert.True(await next.TokenAsync() > token);
+            await UntilAsync(async () => (await ProblemsAsync(next)).Contains($"cleared-loss = {number}.", StringComparison.Ordinal));
+            Assert.Contains("has lost commits", (await next.CheckAsync(SessionHealthCheck.Name)).Description, StringComparison.Ordinal);
+        }
+
+        var cleared = await StartAsync($"seats.cleared-loss = {number}");
+        await cleared.TokenAsync();
+        await UntilAsync(async () => await ProblemsAsync(cleared) == "");
+
+        static async Task<string> ProblemsAsync(Replica of) =>
+            string.Join(' ', Diagnosis.Of(await of.Locks.GetStatusAsync(Patience), hasQuorum: true, contention: null).Problems);
+    }
+
+    [Fact]
+    public async Task A_replica_should_write_deleted_rows_and_snapshots_again_and_no_group_should_begin_beside_their_remains()
+    {
+        await using (var first = await StartAsync("snapshot-interval = 4, log-tail = 0, trim-interval = 1"))
+        {
+            await first.DecideAsync("first");
+            await UntilAsync(async () => await first.TokenAsync() > 0 && first.Keeper.Read(seat => seat.Repair.Snapshots.Whole().Count) > 0);
+            Execute("DELETE FROM snapshot");
+            Execute("DELETE FROM journal");
+            await UntilAsync(() => first.Log.Any(line => line.Contains("retention", StringComparison.Ordinal)));
+        }
+
+        await using (var second = await StartAsync())
+        {
+            Assert.Equal("first", await second.DecideAsync("second"));
+            await second.TokenAsync();
+        }
+
+        Execute("DELETE FROM journal WHERE persistence_id LIKE '%/#seats'");
+        var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync("seats.takeover-wait = 5s"));
+        Assert.Contains("but not their table", refusal.Message, StringComparison.Ordinal);
     }
 
     public override async Task DisposeAsync()

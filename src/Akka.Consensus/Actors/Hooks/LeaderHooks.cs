@@ -80,6 +80,7 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
         if (consensus.View.IsStopping)
             role.BeginStop(now);
         consensus.View.StopAdvice = role.StopAdvice;
+        consensus.View.LongestSession = _proposer.LongestSession;
         now = role.Clock.Read(now);
         if (role.Roster.IsStandingBy && consensus.Peers.StandByFor is null)
             consensus.Setup.MarkStandBy();

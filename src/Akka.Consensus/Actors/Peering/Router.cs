@@ -169,5 +169,6 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         Group = peers.Group,
         ForeignMembers = peers.Identity.Foreign.Recent,
         TransactionProblems = peers.TransactionProblems.Recent,
+        DatabaseLoss = peers.DatabaseLoss,
     };
 }

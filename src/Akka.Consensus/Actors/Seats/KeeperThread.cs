@@ -15,6 +15,9 @@ internal sealed class KeeperThread
     private readonly SeatKeeper _keeper;
     private readonly ProcessFiles _files;
     private readonly PluginEvents _events;
+
+    // The node closes Snapshots before the release, which may have to write a snapshot again.
+    private readonly PluginSnapshots _rewrites;
     private readonly TaskCompletionSource<Seat> _chosen = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Seat> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -31,8 +34,8 @@ internal sealed class KeeperThread
     {
         var process = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;
         (Plugins, _holder, _files) = (plugins, SeatHolder.Create(process, settings), new ProcessFiles(dataDirectory, group, process));
-        (_keeper, Journal) = (new SeatKeeper(_holder), new DatabaseJournal(_holder.Rows, _holder));
-        (_events, Snapshots) = (plugins.OpenEvents("akka.consensus.seat"), plugins.OpenSnapshots());
+        (_keeper, Journal) = (new SeatKeeper(_holder), new SeatJournal(_holder, settings.Commits));
+        (_events, _rewrites, Snapshots) = (plugins.OpenEvents("akka.consensus.seat"), plugins.OpenSnapshots(), plugins.OpenSnapshots());
         _events.Thread.Post(Run);
     }
 
@@ -40,11 +43,8 @@ internal sealed class KeeperThread
 
     public PluginSnapshots Snapshots { get; }
 
-    /// <summary>Use it only through a runner of <see cref="RunnerFor"/>.</summary>
-    public DatabaseJournal Journal { get; }
-
-    /// <inheritdoc cref="Journal"/>
-    public RowCheck Rows => _holder.Rows;
+    /// <summary>Use it only through a runner of <see cref="RunnerFor(PluginEvents)"/>.</summary>
+    public SeatJournal Journal { get; }
 
     public JournalHold Hold { get; } = new();
 
@@ -62,6 +62,9 @@ internal sealed class KeeperThread
         ? $"This process cannot use the table of seats, and keeps trying. {failure}"
         : holder.DescribeWait());
 
+    /// <summary>The loss of rows that the table records; null for none.</summary>
+    public string? RecordedLoss => Read(holder => holder.View.Table.Loss) is { } loss ? LossReport.Of(loss) : null;
+
     /// <summary>What to record with the release.</summary>
     public Farewell Farewell { get => Read(_ => _keeper.Farewell); set => Read(_ => _keeper.Farewell = value); }
 
@@ -71,8 +74,7 @@ internal sealed class KeeperThread
             return read(_holder);
     }
 
-    public StatementRunner RunnerFor(PluginEvents events) =>
-        new(events, Snapshots, new PluginFormat { IsPlain = true }) { Gate = _gate, Changed = Publish, Interceptor = Plugins.Interceptor };
+    public StatementRunner RunnerFor(PluginEvents events) => RunnerFor(events, Snapshots);
 
     /// <summary>Connects the node that runs on the seat.</summary>
     public void Attach(SeatNode node)
@@ -108,6 +110,15 @@ internal sealed class KeeperThread
         }
     }
 
+    private StatementRunner RunnerFor(PluginEvents events, PluginSnapshots snapshots) =>
+        new(events, snapshots, new PluginFormat { IsPlain = true })
+        {
+            Gate = _gate,
+            Changed = Publish,
+            ExecuteDirectly = Plugins.ExecuteDirectly,
+            Interceptor = Plugins.Interceptor,
+        };
+
     private void Run()
     {
         TryRun(_keeper.Keep());
@@ -122,6 +133,7 @@ internal sealed class KeeperThread
         _ = Task.Run(() =>
         {
             _events.Thread.Close();
+            _rewrites.Thread.Close();
             Snapshots.Thread.Close();
             Plugins.Dispose();
         });
@@ -129,7 +141,7 @@ internal sealed class KeeperThread
 
     private bool TryRun(IEnumerable<Statement> procedure)
     {
-        var failure = _events.Thread.Try(() => RunnerFor(_events).Run(procedure, Execute));
+        var failure = _events.Thread.Try(() => RunnerFor(_events, _rewrites).Run(procedure, Execute));
         if (failure is not null)
             Lose(new JournalException($"The seat cannot be kept: {failure.Message}", failure));
         return failure is null;
@@ -139,8 +151,8 @@ internal sealed class KeeperThread
     {
         switch (statement)
         {
-            case ReadNode read when _node is { } node:
-                read.Status = node.Status;
+            case ReadNode read:
+                read.Status = (_node?.Status ?? NodeStatus.Starting) with { UnixTime = DateTime.UtcNow - DateTime.UnixEpoch };
                 break;
             case NotifyNode:
                 _node?.Stepped();

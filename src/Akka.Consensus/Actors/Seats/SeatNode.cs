@@ -25,6 +25,8 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         Leads = consensus.View.Leads,
         LacksQuorum = Peers.Identity.Membership.IsKnown ? consensus.View.LacksQuorum : Peers.StandByFor is not [_, ..],
         IsStopping = consensus.View.IsStopping || consensus.Failed.IsCompleted,
+        LongestSession = new[] { consensus.View.LongestSession, consensus.Settings.Client.SessionTimeToLive }.Max(),
+        ClearedLoss = consensus.Settings.Seats.ClearedLoss,
     };
 
     private Peers Peers => consensus.Peers;
@@ -33,6 +35,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
     {
         var (seats, failure, wait) = keeper.Read(holder => (holder.Peers.ToList(), holder.Failure, holder.DescribeWait()));
         Meet(seats);
+        ReportLoss(keeper.RecordedLoss);
         var wasFailing = _failure.IsReported;
         if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))
         {
@@ -61,6 +64,13 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
             else
                 _log.Warning("{0}", wait);
         }
+    }
+
+    private void ReportLoss(string? loss)
+    {
+        if (loss is not null && loss != Peers.DatabaseLoss)
+            _log.Error("{0}", loss);
+        Peers.DatabaseLoss = loss;
     }
 
     /// <summary>Two applications would share their voters, but could never form one Akka cluster. The later one stops.</summary>

@@ -11,6 +11,12 @@ namespace Akka.Consensus.Actors.Seats;
 /// <param name="RestoreFrom">The backup from which a group with seats begins; empty for none.</param>
 internal sealed record SeatOptions(SeatSettings Times, TimeSpan DeleteDelay, string RestoreFrom)
 {
+    /// <inheritdoc cref="NodeStatus.ClearedLoss"/>
+    public long ClearedLoss { get; private init; }
+
     public static SeatOptions Read(Config config, double clockDrift) => new(new(Positive(config, "seats.takeover-wait"), clockDrift),
-        Positive(config, "seats.delete-delay"), DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? ""));
+        Positive(config, "seats.delete-delay"), DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? ""))
+    {
+        ClearedLoss = SettingRanges.Read("seats.cleared-loss", () => config.GetLong("seats.cleared-loss")),
+    };
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Event;
@@ -36,6 +37,8 @@ internal sealed class SeatPlugins : IDisposable
     private readonly Config _snapshots;
     private readonly ActorSystemSetup _setup;
     private readonly string _prefix;
+    private DirectTable? _journalTable;
+    private DirectTable? _snapshotTable;
 
     /// <exception cref="ConsensusConfigurationException">The application has no plugins of Akka.Persistence.Sql.</exception>
     public SeatPlugins(Config config, ActorSystemSetup setup, JournalSettings settings, string group)
@@ -78,6 +81,9 @@ internal sealed class SeatPlugins : IDisposable
             plugins => plugins.JournalFor(own.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#")));
         EnsureTable(_snapshots, RequireSnapshotTable, () => CreateTables(own.SnapshotsId, snapshots.Owner,
             plugins => plugins.SnapshotStoreFor(own.SnapshotsId), thread => new PluginSnapshots(thread, _prefix).Latest("#")));
+        var bytes = _system.Serialization.FindSerializerForType(typeof(byte[]));
+        _journalTable ??= Database.OpenTable(_prefix, keepsConnection: true, bytes);
+        _snapshotTable ??= snapshots.OpenTable(_prefix, keepsConnection: false, bytes);
     }
 
     /// <summary>Starts a thread that uses the journal plugin. Close it before this is disposed.</summary>
@@ -88,10 +94,25 @@ internal sealed class SeatPlugins : IDisposable
     public PluginSnapshots OpenSnapshots() =>
         new(new PluginThread(ISnapshotTable.ThreadName, _system, Plugins.SnapshotStoreFor(PluginSections.Own.SnapshotsId)), _prefix);
 
+    /// <summary>Executes a statement that the plugins cannot express. Call <see cref="Prepare"/> first.</summary>
+    /// <exception cref="IOException">It has failed.</exception>
+    public void ExecuteDirectly(Statement statement)
+    {
+        if (statement is FindSeatRows search)
+            search.IsFound = Database.HasRows(_prefix + Seat.StreamPrefix);
+        else
+            (statement is CheckSnapshots ? _snapshotTable : _journalTable)!.Execute((CheckRows)statement);
+    }
+
     /// <summary>Writes to the standard output, as Akka does while an application's loggers do not run.</summary>
     public void Warn(string line) => _system.Settings.StdoutLogger.Tell(new Warning("akka.consensus", typeof(SeatPlugins), line));
 
-    public void Dispose() => _ = _system.Terminate();
+    public void Dispose()
+    {
+        _journalTable?.Dispose();
+        _snapshotTable?.Dispose();
+        _ = _system.Terminate();
+    }
 
     private static Config SectionOf(Config config, string id, string type, string key)
     {

@@ -13,13 +13,13 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
 
     protected override long LowestNumber => keeper.Read(_ => keeper.Journal.NextSnapshotNumber());
 
-    protected override bool Adopt(long number) => number > seat.SnapshotBase;
-
-    protected override void Replace(string stream, byte[] stored, ILoggingAdapter log)
+    protected override bool Adopt(string stream, long number)
     {
-        var outcome = new Outcome();
-        runner.Run(keeper.Journal.Save(stream, stored, outcome));
-        if (outcome.HasFailed)
-            throw new IOException(outcome.Failure);
+        var own = number > seat.SnapshotBase ? number : 0;
+        runner.Require(outcome => keeper.Journal.ConfirmLatest(stream, own, outcome));
+        return own > 0;
     }
+
+    protected override void Replace(string stream, byte[] stored, IReadOnlyList<Row> pieces, ILoggingAdapter log) =>
+        runner.Require(outcome => keeper.Journal.Save(stream, stored, pieces, outcome));
 }

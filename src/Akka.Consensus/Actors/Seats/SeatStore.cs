@@ -10,7 +10,7 @@ namespace Akka.Consensus.Actors.Seats;
 internal sealed class SeatStore : IJournalStore, IJournalRows
 {
     private readonly Seat _seat;
-    private readonly PluginRows _rows;
+    private readonly SeatRows _rows;
     private readonly StatementRunner _runner;
 
     public SeatStore(KeeperThread keeper)
@@ -18,7 +18,7 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
         (Keeper, _seat) = (keeper, keeper.Chosen.Result);
         var events = keeper.Plugins.OpenEvents(IJournalTable.ThreadName);
         _runner = keeper.RunnerFor(events);
-        _rows = new PluginRows(events, _runner, keeper.Journal, keeper.Rows) { Prefix = _seat.Prefix, Base = _seat.RowBase };
+        _rows = new SeatRows(events, keeper, _seat);
     }
 
     public KeeperThread Keeper { get; }
@@ -32,7 +32,7 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
 
     public string? Notice => null;
 
-    public string? Problem => _rows.Problem ?? Keeper.Problem;
+    public string? Problem => _rows.Problem ?? Keeper.Problem ?? Keeper.RecordedLoss;
 
     public JournalHold Hold => Keeper.Hold;
 

@@ -150,9 +150,9 @@ internal abstract class NodeSetup(Config config)
     /// <summary>The number of voters that the settings ask for, if the group has that many now.</summary>
     public virtual int WantedVoters(int present) => present;
 
-    /// <summary>A role has found its journal damaged.</summary>
+    /// <summary>A role has found its journal damaged, or older than another node knows it.</summary>
     /// <returns>The failure to report, with the remedy.</returns>
-    public virtual Exception MarkDamaged(JournalCorruptException damage) => damage;
+    public virtual Exception MarkDamaged(Exception damage) => damage;
 
     /// <summary>The group has removed the node, and its transactions are handed over. The next start gets a new id.</summary>
     public virtual void MarkRemoved() => NodeIdentity.MarkRemoved(Settings.DataDirectory, Settings.NodeId);

@@ -13,6 +13,10 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
     // A schema is a database here, and linq2db ignores the name.
     public override string NameOf(JournalNames table) => Quote(table.Table);
 
+    // A proxy keeps a transaction on one server. As a subquery of the update, the query would wait for others' uncommitted rows.
+    public override string UpdateAndSelect(string table, string change, string row, string query) =>
+        $"START TRANSACTION; {base.UpdateAndSelect(table, change, row, query)}; COMMIT";
+
     public override string FindTable(JournalNames table) => $"SELECT 1 FROM information_schema.tables WHERE {Is(table)}";
 
     // A key on the first characters of a column would refuse rows of other persistence ids.

@@ -47,29 +47,47 @@ internal sealed class PluginConnector
     /// <exception cref="ConsensusConfigurationException">The provider, the driver or the connection string cannot work.</exception>
     public T Use<T>(string? connectionString, Func<DbConnection, T> use)
     {
-        var isOpen = false;
+        var lease = Open(connectionString);
+        try
+        {
+            using (lease)
+                return use(lease.Connection);
+        }
+        catch (Exception failure) when (failure is not ConsensusConfigurationException)
+        {
+            throw Explain(failure);
+        }
+    }
+
+    /// <inheritdoc cref="Use"/>
+    public Lease Open(string? connectionString)
+    {
+        IDisposable? owner = null;
         try
         {
             var type = Load("LinqToDB.Data.DataConnection, linq2db");
             object[] arguments = [connectionString is null ? _dataOptions! : OptionsFor(connectionString)];
-            using var owner = (IDisposable)Activator.CreateInstance(type, Direct, binder: null, arguments, culture: null)!;
+            owner = (IDisposable)Activator.CreateInstance(type, Direct, binder: null, arguments, culture: null)!;
 
             // linq2db 5 has only the property.
             var open = type.GetMethod("OpenDbConnection", Type.EmptyTypes) ?? type.GetProperty("Connection")?.GetMethod
                 ?? throw new MissingMethodException(type.Name, "OpenDbConnection");
-            var connection = (DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!;
-            isOpen = true;
-            return use(connection);
+            return new Lease((DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!, owner);
         }
         catch (Exception failure) when (failure is not ConsensusConfigurationException)
         {
+            owner?.Dispose();
+
             // linq2db itself loads the driver by reflection.
             var cause = failure is TargetInvocationException { InnerException: { } inner } ? inner : failure;
-            if (!isOpen && ConnectionMistakes.Find(cause, Owner, Provider, ConnectionString) is { } mistake)
+            if (ConnectionMistakes.Find(cause, Owner, Provider, ConnectionString) is { } mistake)
                 throw new ConsensusConfigurationException(mistake);
-            throw new IOException($"The database of {Owner} cannot be used ({ConnectionMistakes.WordsOf(cause)}).", cause);
+            throw Explain(cause);
         }
     }
+
+    public IOException Explain(Exception cause) =>
+        new($"The database of {Owner} cannot be used ({ConnectionMistakes.WordsOf(cause)}).", cause);
 
     /// <summary>Builds <c>DataOptions</c> by the same call as the plugin, so that it works with the same versions of linq2db.</summary>
     private object OptionsFor(string connectionString)
@@ -116,4 +134,10 @@ internal sealed class PluginConnector
 
     private static Type Load(string name) => Type.GetType(name) ?? throw new ConsensusConfigurationException(
         $"The type '{name}' is missing. Reference the package Akka.Persistence.Sql, 1.5.73 or later, in your application.");
+
+    /// <summary>An open connection, and the object of linq2db that closes it.</summary>
+    public sealed record Lease(DbConnection Connection, IDisposable Owner) : IDisposable
+    {
+        public void Dispose() => Owner.Dispose();
+    }
 }

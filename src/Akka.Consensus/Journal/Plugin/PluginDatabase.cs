@@ -72,6 +72,25 @@ internal sealed class PluginDatabase
         return [.. rows.Select(row => row.First).Where(found => found.StartsWith(persistenceIdPrefix, StringComparison.Ordinal))];
     }
 
+    /// <summary>Whether the database can show a row whose commit a synchronous standby has not acknowledged.</summary>
+    public bool ShowsCancelledCommits => _dialect is PostgresDialect;
+
+    /// <summary>Prepares direct statements on the plugin's table, without connecting.</summary>
+    /// <param name="prefix">Precedes each persistence id.</param>
+    /// <param name="keepsConnection">See <see cref="DirectTable.KeepsConnection"/>.</param>
+    /// <param name="serializer">The plugin's serializer of bytes.</param>
+    public DirectTable OpenTable(string prefix, bool keepsConnection, Akka.Serialization.Serializer serializer)
+    {
+        // A pooled connection could be the last one of a small pool, or return to a former primary.
+        var own = _connector.ConnectionString is { } given ? $"{Dialect.Adapt(given)};{Dialect.VoterPool};Pooling=false" : null;
+        var (table, columns) = CheckedColumns.Of(_connector.Settings);
+        return new DirectTable(_connector, own, new CheckStatement(Dialect, table, columns, prefix))
+        {
+            KeepsConnection = keepsConnection,
+            Deserialize = serializer.FromBinary<byte[]>,
+        };
+    }
+
     /// <summary>The connection string for the voter's own plugins, which has a pool of its own; null with <c>DataOptions</c>.</summary>
     public string? VoterConnectionString()
     {

@@ -17,6 +17,9 @@ internal abstract class PluginDialect
     /// <summary>Follows the connection string for the statements of <see cref="PluginDatabase"/>.</summary>
     public virtual string CheckSuffix => "";
 
+    /// <summary>An expression that is 1 for <see cref="Core.Seats.CheckRows.HasStandby"/>, where a cancelled commit succeeds.</summary>
+    public virtual string HasStandby => "0";
+
     /// <returns>Null for an unknown provider.</returns>
     public static PluginDialect? Find(string provider)
     {
@@ -35,6 +38,14 @@ internal abstract class PluginDialect
 
     /// <summary>The application's connection string, without what keeps blocking statements from running.</summary>
     public virtual string Adapt(string connectionString) => connectionString;
+
+    /// <summary>Updates a row, and selects on the same server. The first result is the number of such rows.</summary>
+    /// <param name="table">The quoted table.</param>
+    /// <param name="change">The assignment.</param>
+    /// <param name="row">The condition of the row.</param>
+    /// <param name="query">A query without its first word.</param>
+    public virtual string UpdateAndSelect(string table, string change, string row, string query) =>
+        $"UPDATE {table} SET {change} WHERE {row}; SELECT (SELECT COUNT(*) FROM {table} WHERE {row}), {query}";
 
     /// <summary>A query that has a value only if the table exists.</summary>
     public abstract string FindTable(JournalNames table);

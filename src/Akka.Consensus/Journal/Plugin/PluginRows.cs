@@ -7,16 +7,9 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <param name="events">The plugin.</param>
 /// <param name="runner">Runs the writes on the same plugin.</param>
 /// <param name="journal">Decides when a write counts.</param>
-/// <param name="check">The journal's check after a failure.</param>
-internal sealed class PluginRows(PluginEvents events, StatementRunner runner, DatabaseJournal journal, RowCheck check)
+internal abstract class PluginRows(PluginEvents events, StatementRunner runner, DatabaseJournal journal)
 {
     public StoreThread Thread => events.Thread;
-
-    /// <summary>Precedes each persistence id in <c>events</c>.</summary>
-    public string Prefix { get; init; } = "";
-
-    /// <summary>Is added to each sequence number. The rows up to it are those of former nodes.</summary>
-    public long Base { get; init; }
 
     /// <inheritdoc cref="IJournalStore.ReportRetries"/>
     public Action<string>? Retrying { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -24,33 +17,22 @@ internal sealed class PluginRows(PluginEvents events, StatementRunner runner, Da
     /// <summary>Why a write is waiting; null if none is. Thread-safe.</summary>
     public string? Problem => journal.Obstacle is { } cause ? $"This node cannot write to its journal, and keeps trying. {cause}" : null;
 
+    protected PluginEvents Events => events;
+
+    protected StatementRunner Runner => runner;
+
     /// <summary>Writes each batch atomically. A running node waits for as long as the database fails, and a command does not.</summary>
-    public void Write(params IEnumerable<RowBatch> batches)
-    {
-        var outcome = new Outcome();
-        runner.Run(journal.Write([.. batches.Select(b => b with { Stream = Prefix + b.Stream, First = Base + b.First })], outcome),
-            pause => AwaitRetry((Pause)pause));
-        if (outcome.HasFailed)
-            throw new IOException(outcome.Failure);
-    }
+    public virtual void Write(params IEnumerable<RowBatch> batches) =>
+        runner.Require(outcome => journal.Write([.. batches], outcome), pause => AwaitRetry((Pause)pause));
 
     /// <inheritdoc cref="IJournalTable.Read"/>
-    public List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max) =>
-        events.Read(Prefix + persistenceId, Base + Math.Max(from, 1), Base + Math.Min(to, long.MaxValue - Base), max)
-            .ConvertAll<IPersistentRepresentation>(row =>
-                new Persistent(row.Payload, row.SequenceNr - Base, persistenceId, writerGuid: row.WriterGuid));
+    public abstract List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max);
 
     /// <inheritdoc cref="IJournalTable.Highest"/>
-    public long Highest(string persistenceId)
-    {
-        var highest = events.Highest(Prefix + persistenceId);
-        lock (runner.Gate)
-            check.Count(Prefix + persistenceId, highest);
-        return Math.Max(0, highest - Base);
-    }
+    public abstract long Highest(string persistenceId);
 
     /// <inheritdoc cref="IJournalTable.Delete"/>
-    public void Delete(string persistenceId, long upTo) => events.Delete(Prefix + persistenceId, Base + upTo);
+    public abstract void Delete(string persistenceId, long upTo);
 
     private void AwaitRetry(Pause pause)
     {
@@ -58,4 +40,26 @@ internal sealed class PluginRows(PluginEvents events, StatementRunner runner, Da
         if (!events.Thread.TrySleep(pause.Length))
             throw new IOException("The journal is closed.");
     }
+}
+
+/// <summary>The rows of a voter with the store <c>plugin</c>.</summary>
+internal sealed class VoterRows : PluginRows
+{
+    private readonly PluginJournal _journal;
+
+    public VoterRows(PluginEvents events, StatementRunner runner, PluginJournal journal)
+        : base(events, runner, journal) => _journal = journal;
+
+    public override List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max) =>
+        Events.Read(persistenceId, Math.Max(from, 1), to, max);
+
+    /// <remarks>A replay asks for this first, and ends there.</remarks>
+    public override long Highest(string persistenceId)
+    {
+        var highest = Events.Highest(persistenceId);
+        Runner.Require(outcome => _journal.Adopt(persistenceId, highest, outcome));
+        return highest;
+    }
+
+    public override void Delete(string persistenceId, long upTo) => Events.Delete(persistenceId, upTo);
 }

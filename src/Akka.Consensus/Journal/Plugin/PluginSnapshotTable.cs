@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Event;
@@ -20,6 +21,9 @@ namespace Akka.Consensus.Journal.Plugin;
 internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSystem system, PluginFormat format, Action upgrade)
     : ISnapshotTable
 {
+    // The pieces of the snapshot that is being loaded or saved.
+    private readonly List<Row> _pieces = [];
+
     // The highest sequence number that this process has seen or used.
     private long _number;
 
@@ -38,9 +42,11 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
     {
         var stream = Prefix + persistenceId;
         byte[] stored, content;
+        _pieces.Clear();
         try
         {
-            if (snapshots.Latest(stream) is not { } latest || !Adopt(latest.Metadata.SequenceNr))
+            var latest = snapshots.Latest(stream);
+            if (!Adopt(stream, latest?.Metadata.SequenceNr ?? 0) || latest is null)
                 return null;
             stored = PluginFormat.BytesOf(latest.Snapshot);
             content = PieceRange.Parse(stored)?.Read(number => Piece(stream, number)) ?? stored;
@@ -63,19 +69,20 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
         // A group's format is never lowered, and release 0.3 does not start in a group of the fourth.
         if (!format.IsPlain && MembershipCodec.Read(new StateReader(((Snapshot)snapshot).State.Head))?.Level >= Versions.Fourth)
             upgrade();
+        _pieces.Clear();
         var (stream, content) = (Prefix + persistenceId, Serializer.ToBinary(snapshot));
         Store(stream, format.NeedsPieces(content) ? WritePieces(stream, content) : content, log);
     }
 
-    /// <summary>Whether a stored snapshot is this node's. If so, its later ones get higher numbers.</summary>
-    protected virtual bool Adopt(long number)
+    /// <summary>Whether the latest snapshot, or 0 for none, is this node's. If so, its later ones get higher numbers.</summary>
+    protected virtual bool Adopt(string stream, long number)
     {
         _number = Math.Max(_number, number);
         return true;
     }
 
     /// <summary>Stores a snapshot, and deletes the older ones.</summary>
-    protected virtual void Replace(string stream, byte[] stored, ILoggingAdapter log)
+    protected virtual void Replace(string stream, byte[] stored, IReadOnlyList<Row> pieces, ILoggingAdapter log)
     {
         snapshots.Write(stream, NextNumber(), format.PayloadOf(stored));
         DeleteBelow(stream, _number, log);
@@ -102,15 +109,22 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
 
     private byte[]? Piece(string stream, long number) =>
         snapshots.Latest(PieceRange.IdOf(stream), number) is { } found && found.Metadata.SequenceNr == number
-            ? found.Snapshot as byte[]
+            && found.Snapshot is byte[] piece
+            ? Keep(PieceRange.IdOf(stream), number, piece)
             : null;
+
+    private byte[] Keep(string pieces, long number, byte[] piece)
+    {
+        _pieces.Add(new Row(pieces, number, piece));
+        return piece;
+    }
 
     private byte[] WritePieces(string stream, byte[] content)
     {
         var (pieces, first) = (PieceRange.IdOf(stream), NextNumber());
         try
         {
-            return PieceRange.Write(content, first, (number, piece) => snapshots.Write(pieces, _number = number, piece));
+            return PieceRange.Write(content, first, (number, piece) => snapshots.Write(pieces, _number = number, Keep(pieces, number, piece)));
         }
         catch (IOException)
         {
@@ -123,7 +137,8 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
 
     private void Store(string stream, byte[] stored, ILoggingAdapter log)
     {
-        Replace(stream, stored, log);
+        Replace(stream, stored, [.. _pieces], log);
+        _pieces.Clear();
         DeleteBelow(PieceRange.IdOf(stream), PieceRange.Parse(stored)?.First ?? NextNumber(), log);
     }
 

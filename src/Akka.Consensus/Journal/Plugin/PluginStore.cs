@@ -20,7 +20,9 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
 
     private readonly JournalDirectory _directory;
     private readonly PluginOwner _owner;
-    private readonly PluginRows _rows;
+    private readonly PluginEvents _events;
+    private readonly DirectTable? _direct;
+    private readonly VoterRows _rows;
     private readonly PluginSnapshots _latest;
     private readonly PluginJournalTable _journal;
     private readonly PluginSnapshotTable _snapshots;
@@ -33,17 +35,21 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         system.Settings.InjectTopLevelFallback(Copy(settings.JournalPluginId, own.JournalId)
             .WithFallback(Copy(settings.SnapshotPluginId, own.SnapshotsId)));
         var prefix = $"{PluginDatabase.Prefix}{settings.Voter}/";
-        var events = new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)), prefix);
+        var events = _events = new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)), prefix);
         _latest = new PluginSnapshots(
             new PluginThread(ISnapshotTable.ThreadName, system, plugins.SnapshotStoreFor(own.SnapshotsId)), prefix);
-        var (format, check) = (new PluginFormat(), new RowCheck());
+        var database = PluginDatabase.Of(config.GetConfig(settings.JournalPluginId), system.Settings.Setup);
+        if (database.ShowsCancelledCommits)
+            _direct = database.OpenTable(prefix, keepsConnection: true, system.Serialization.FindSerializerForType(typeof(byte[])));
+        var (format, journal) = (new PluginFormat(), new PluginJournal(new CommitTimes(), database.ShowsCancelledCommits));
         var runner = new StatementRunner(events, _latest, format)
         {
+            ExecuteDirectly = check => _direct!.Execute((CheckRows)check),
             Changed = StopIfRowsAreLost,
             Interceptor = system.Settings.Setup.Get<StatementInterceptor>().Value,
         };
         _owner = new PluginOwner(events, format, directory.Path);
-        _rows = new PluginRows(events, runner, new DatabaseJournal(check, holder: null), check);
+        _rows = new VoterRows(events, runner, journal);
         _journal = new PluginJournalTable(_rows, format);
         _snapshots = new PluginSnapshotTable(_latest, system, format, _owner.Upgrade);
 
@@ -53,7 +59,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
 
         void StopIfRowsAreLost()
         {
-            if (check.Loss is { } loss)
+            if (journal.Loss is { } loss)
                 Hold.Lose(JournalFailures.Damaged(Name, $"{char.ToLowerInvariant(loss[0])}{loss[1..^1]}"));
         }
     }
@@ -110,7 +116,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     {
         try
         {
-            MarkedRows.Require(Name, Mark, persistenceIds.Select(id => (id, _journal.Highest(id))));
+            MarkedRows.Require(Name, Mark, persistenceIds.Select(id => (id, _events.Highest(id))));
         }
         catch (Exception failure) when (failure is IOException or TimeoutException)
         {
@@ -129,6 +135,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
 
     public void Dispose()
     {
+        _direct?.Dispose();
         Mark.Dispose();
         _directory.Dispose();
     }

@@ -9,10 +9,17 @@ internal sealed class PostgresDialect : PluginDialect
 {
     public override string VoterPool => $"{Application};Minimum Pool Size=0;No Reset On Close=true";
 
+    public override string HasStandby =>
+        "CASE WHEN current_setting('synchronous_standby_names', true) <> '' OR pg_is_in_recovery() THEN 1 ELSE 0 END";
+
     // Npgsql multiplexes only asynchronous statements, and refuses the others. The key is not added blindly, since a driver may drop it.
     public override string Adapt(string connectionString) => connectionString.Contains("Multiplexing", StringComparison.OrdinalIgnoreCase)
         ? $"{connectionString};Multiplexing=false"
         : connectionString;
+
+    // A proxy may send two statements to two servers.
+    public override string UpdateAndSelect(string table, string change, string row, string query) =>
+        $"WITH updated AS (UPDATE {table} SET {change} WHERE {row} RETURNING 1) SELECT (SELECT COUNT(*) FROM updated), {query}";
 
     public override string FindTable(JournalNames table) => $"SELECT to_regclass({Literal(NameOf(table))})::text";
 

@@ -9,27 +9,46 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <param name="format">The form of new payloads.</param>
 internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snapshots, PluginFormat format)
 {
+    private const int PageSize = 256;
+
     /// <summary>Guards the core, which the runners of one process share. It is never held during a statement.</summary>
     public Lock Gate { get; init; } = new();
 
     /// <summary>Called under the gate whenever the core may have changed.</summary>
     public Action Changed { get; init; } = () => { };
 
+    /// <summary>Executes the statements that the plugins cannot express.</summary>
+    public required Action<Statement> ExecuteDirectly { get; init; }
+
     /// <summary>Null except in specs.</summary>
     public StatementInterceptor? Interceptor { get; init; }
 
     /// <param name="procedure">The procedure.</param>
     /// <param name="executeLocal">Executes its statements that are not for the database, if it has any.</param>
-    public void Run(IEnumerable<Statement> procedure, Action<LocalStatement>? executeLocal = null)
+    /// <returns>The failure of its last statement for the database; null if that has succeeded.</returns>
+    public Exception? Run(IEnumerable<Statement> procedure, Action<LocalStatement>? executeLocal = null)
     {
         using var run = new ProcedureRun(procedure);
+        Exception? failure = null;
         while (Resume(run) is { } statement)
         {
             if (statement is LocalStatement local)
                 executeLocal!(local);
             else
-                Send(statement);
+                failure = Send(statement);
         }
+
+        return failure;
+    }
+
+    /// <inheritdoc cref="Run"/>
+    /// <exception cref="IOException">The procedure has failed. The cause tells whether the database reports damage.</exception>
+    public void Require(Func<Outcome, IEnumerable<Statement>> procedure, Action<LocalStatement>? executeLocal = null)
+    {
+        var outcome = new Outcome();
+        var cause = Run(procedure(outcome), executeLocal);
+        if (outcome.HasFailed)
+            throw new IOException(outcome.Failure, cause);
     }
 
     private Statement? Resume(ProcedureRun run)
@@ -42,7 +61,7 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
         }
     }
 
-    private void Send(Statement statement)
+    private Exception? Send(Statement statement)
     {
         try
         {
@@ -50,10 +69,12 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
                 Execute(statement);
             else
                 Interceptor.Intercept(statement, Execute);
+            return null;
         }
         catch (Exception failure) when (failure is IOException or TimeoutException)
         {
             statement.Failure = failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ') + ".";
+            return failure;
         }
     }
 
@@ -68,6 +89,10 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
                 var rows = events.Read(read.Stream, read.Number, read.Number, max: 1);
                 read.Row = rows is [var row] ? PluginFormat.BytesOf(row.Payload) : null;
                 break;
+            case ReadRows page:
+                page.Rows = events.Read(page.Stream, page.First, long.MaxValue, PageSize)
+                    .ConvertAll(found => new Row(page.Stream, found.SequenceNr, PluginFormat.BytesOf(found.Payload)));
+                break;
             case InsertRows { Batch: var batch }:
                 events.Write(batch.Stream, batch.Rows.Select((bytes, i) => (batch.First + i, format.PayloadOf(bytes))));
                 break;
@@ -79,6 +104,9 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
                 break;
             case DeleteOlderSnapshots older:
                 snapshots.DeleteBelow(older.Stream, older.Number);
+                break;
+            default:
+                ExecuteDirectly(statement);
                 break;
         }
     }

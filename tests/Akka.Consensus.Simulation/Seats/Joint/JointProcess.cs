@@ -51,6 +51,7 @@ internal sealed class JointProcess(ReplicaSet replicas, string name, SeatedGroup
         Leads = Proposer is { Leader.IsServing: true },
         LacksQuorum = _membership.IsKnown ? LacksQuorum() : !IsStandingByForMembers(),
         IsStopping = StoppingSince is not null || HasFailed,
+        LongestSession = Proposer?.Leader.LongestSession ?? TimeSpan.Zero,
     };
 
     protected override void Stepped()

@@ -10,6 +10,8 @@ internal enum JointProbe
     VotersShrankToOne,
     AllReplicasStopped,
     LockWasGrantedAfterARestore,
+    GroupStartedAfterARepair,
+    LockWasGrantedAfterARollback,
 }
 
 /// <summary>
@@ -26,13 +28,15 @@ internal sealed class JointSeatsSubject : Subject
     [
         .. Kit.Probes.Of<JointProbe>(), SeatsProbe.HolderLearnedOfItsTakeover, SeatsProbe.WaitingProcessWasKilled,
         SeatsProbe.ReservationWasInVain, SeatsProbe.LearnerRestartedForAVotersSeat, SeatsProbe.TrimmedRowWasInserted,
-        SeatsProbe.LateInsertTookTheRowsOfASuccessor,
+        SeatsProbe.LateInsertTookTheRowsOfASuccessor, SeatsProbe.CommitWasCancelled, SeatsProbe.StandbyWasReached,
+        SeatsProbe.FormerPrimaryWasReached, SeatsProbe.LostCommitsWereRecorded, SeatsProbe.DeletedRowsWereRecorded,
+        SeatsProbe.SurvivorExitedForARollback,
     ];
 
     public override IReadOnlyList<string> Oracles { get; } =
     [
         "L1", "L2", "R1", "R2", SeatedGroup.OneGroup, SeatedGroup.Odd, Operations.Quorum, Operations.Crashes,
-        Liveness.Rule(Operations.Serves), Liveness.Rule(Operations.Settles),
+        Liveness.Rule(Operations.Serves), Liveness.Rule(Operations.Settles), Liveness.Rule(RowLosses.Repairs), Operations.Survivors,
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
@@ -42,6 +46,8 @@ internal sealed class JointSeatsSubject : Subject
         InDuels("rule 4: messages leave without a hold", SeatFlaw.SendsWithoutAHold, "L1"),
         New("rule 7: every seat bootstraps", GroupFlaw.EverySeatBootstraps, SeatedGroup.OneGroup),
         New("rule 8: tokens not raised", GroupFlaw.TokensNotRaised, "L2"),
+        New("rule 11: no wait after a rollback", SeatFlaw.RollbackDoesNotWait, "L1"),
+        New("rule 11: survivors outlive a rollback", SeatFlaw.SurvivorsOutliveARollback, Operations.Survivors),
         InDuels("silent seat never taken", SeatFlaw.NeverTakes, Liveness.Rule(Operations.Serves)),
         New("voters never shrink to one", GroupFlaw.PolicyOfDisks, Operations.Quorum),
         New("voters grow one by one", GroupFlaw.GrowsOneByOne, SeatedGroup.Odd),

@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Members;
 
 namespace Akka.Consensus.Simulation.Seats.Joint;
 
@@ -12,6 +13,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
     public const string Settles = "the voters follow the replicas";
     public const string Quorum = "the replicas that stay are a quorum, and one suffices after all have stopped";
     public const string Crashes = "a crash does not leave a sole voter";
+    public const string Survivors = "no node outlives the commits that the group has given up";
 
     private const long Second = Schedule.Second;
     private const long SettleTime = 30 * Second;
@@ -27,8 +29,10 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         Recover();
         Action[] operations = [ScaleDown, ScaleDown, ScaleToZero, BlueGreen, Roll, CrashOne];
         random.Pick(operations)();
-        if (random.Percent(25))
-            Restore();
+        if (random.Percent(40))
+            LoseRows();
+        Action[] endings = [Restore, RollBack, () => { }, () => { }];
+        random.Pick(endings)();
     }
 
     private void Recover()
@@ -89,6 +93,78 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         Settle(TakeoverTime);
     }
 
+    /// <summary>The clients go on, and all oracles apply. Afterwards, the successors of all replicas read what was written again.</summary>
+    private void LoseRows()
+    {
+        AwaitQuietTable();
+        var (losses, earlier) = (new RowLosses(replicas, random), replicas.Database.Content);
+        World.Pass(random.Between(1, random.Pick([Second / 10, 5 * Second])));
+        if (random.Percent(30))
+        {
+            Start(1);
+            AwaitQuietTable();
+        }
+
+        if (random.Percent(60))
+            losses.GoBackTo(earlier);
+        else
+            losses.Delete();
+        Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired);
+        Settle(SettleTime);
+        replicas.Proofs.AddRange(replicas.Processes.Select(process => process.Id));
+        replicas.Processes.ForEach(replicas.Crash);
+        Recover();
+        World.Probes.Hit(JointProbe.GroupStartedAfterARepair);
+    }
+
+    /// <summary>
+    /// The voters crash together with the primary, whose standby lacks the grant of a lock. Another replica notices the loss before their
+    /// successors start. Only the oracles of the lock remain.
+    /// </summary>
+    private void RollBack()
+    {
+        if (replicas.Wanted <= Membership.Voters.Length)
+            Start(1);
+        AwaitQuietTable();
+        World.All.Where(node => node.IsUp && World.Clients.Contains(node)).ToList().ForEach(node => node.Crash());
+        group.EndLeases();
+        World.Pass(10 * Second);
+        var (earlier, token) = (replicas.Database.Content, group.Seen.Token);
+        var holder = group.Cluster.AddClient(node => new LockUser(group.Cluster, node, group.Seen, TimeSpan.FromSeconds(15))
+        {
+            Pace = Pace.Slow,
+            Releases = false,
+        });
+        holder.Start();
+        Demand(Serves, SettleTime, () => group.Seen.Token != token);
+        World.Pass(Second);
+
+        var voters = replicas.Processes.FindAll(process => Membership.IsVoter(process.Holder.Seat!.Id));
+        var crashing = voters.Take(replicas.Wanted > voters.Count ? voters.Count : (voters.Count / 2) + 1).ToList();
+        if (crashing.Count == replicas.Wanted)
+            return;
+        group.AbandonLog();
+        (replicas.IsSuspended, replicas.Checker.MayLoseVotes) = (true, true);
+        new RowLosses(replicas, random).GoBackTo(earlier);
+        replicas.Proofs.AddRange(crashing.Select(process => process.Id));
+        crashing.ForEach(replicas.Crash);
+        Demand(RowLosses.Repairs, SettleTime, () => replicas.Checker.Table.Loss is { IsRepaired: false });
+        (replicas.IsSuspended, token) = (false, group.Seen.Token);
+        lockUser.Start();
+        Demand(Serves, TakeoverTime + SettleTime, () => group.Seen.Token != token);
+        var survivors = replicas.Processes.FindAll(process => process.IsUp && process.Holder.Seat?.TakenIn < replicas.Checker.Table.Loss!.NoticedIn);
+        if (survivors.Count > 0)
+            World.Violate(Survivors, Describe());
+        World.Probes.Hit(JointProbe.LockWasGrantedAfterARollback);
+    }
+
+    /// <summary>Each process has seen the last row of the table afterwards.</summary>
+    private void AwaitQuietTable()
+    {
+        for (var number = -1L; number != replicas.Checker.Table.Number; World.Pass(4 * Second))
+            number = replicas.Checker.Table.Number;
+    }
+
     /// <summary>All journals return to one moment, so no node can notice that. The users of the lock check that tokens rise.</summary>
     private void Restore()
     {
@@ -102,7 +178,8 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         World.Pass(3 * Second);
         group.AbandonLog();
         replicas.Database.Restore(content);
-        (replicas.Checker.History, replicas.Wanted) = (history, wanted);
+        replicas.Checker.GoBackTo(history);
+        replicas.Wanted = wanted;
 
         // A restore takes back the latest registers and transactions, so their users stay down.
         lockUser.Start();

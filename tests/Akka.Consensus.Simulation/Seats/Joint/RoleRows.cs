@@ -44,7 +44,7 @@ internal sealed class RoleRows : IRoleStorage
     private long Base => _process.Holder.Seat!.RowBase;
 
     /// <summary>Prepares the next start of the role.</summary>
-    public void Read(DatabaseContent content, Snapshot? snapshot)
+    public void Read(Snapshot? snapshot)
     {
         _chain = new RowChain("the database", Stream, Shell.Serializer);
         _sweeper = new JournalSweeper(Delete);
@@ -53,7 +53,7 @@ internal sealed class RoleRows : IRoleStorage
             _recovered.Add(snapshot);
         try
         {
-            foreach (var (number, row) in content[Stream].Rows.Where(row => row.Key > Base))
+            foreach (var (_, number, row) in _process.Journal.Rows.Read(Stream, Base + 1, long.MaxValue))
             {
                 var change = _chain.Read(new StoredRow(row), number - Base);
                 _sweeper.Recovered(number - Base, change is ICheckpoint);
@@ -70,7 +70,6 @@ internal sealed class RoleRows : IRoleStorage
 
         // The observers have not yet seen the rows whose writer never learned that they were stored.
         _recovered.ForEach(change => Role.Group.Observers.BecameDurable(Role, change));
-        _process.Recovered(Stream, content);
         if (Base + _chain.Count != _process.LastOf(Stream))
             throw new ViolationException("journal", $"{_process.Name} cannot read row {_process.LastOf(Stream)} of {Stream}");
         _sweeper.Start();

@@ -58,18 +58,15 @@ internal sealed class SeatStorage
         if (_roles.FindAll(rows => rows.IsStopped) is not [_, ..] stopped)
             yield break;
         yield return new Pause(LongestBackoff) { IsRandom = true };
-        var (seat, read) = (_process.Holder.Seat!, new ReadJournal());
-        yield return read;
-        if (_process.Holder.Rows.HasFailed(read, new Outcome()) || IsClosed)
+        var (outcome, hasLearner) = (new Outcome(), stopped.Exists(rows => rows.Role.Address.Role == Role.Learner));
+        var read = hasLearner ? new ReadSnapshot(_process.Holder.Seat!.Prefix + SeatProcess.SnapshotStream) : null;
+        foreach (var statement in _process.Recover(stopped.ConvertAll(rows => rows.Stream), read, outcome))
+            yield return statement;
+        if (outcome.HasFailed || IsClosed)
             yield break;
-        if (!_node.IsUp)
-            _process.Replicas.Checker.Recovered(_process, read.Content);
-
-        // An older snapshot is of the seat's former id.
-        var (number, stored) = read.Content[seat.Prefix + SeatProcess.SnapshotStream].Snapshots.LastOrDefault();
-        var snapshot = number > seat.SnapshotBase ? (Snapshot)MessageCodec.ReadEvent(stored[sizeof(long)..]) : null;
+        var snapshot = read?.Content is { } stored ? (Snapshot)MessageCodec.ReadEvent(stored) : null;
         foreach (var rows in stopped)
-            rows.Read(read.Content, rows.Role.Address.Role == Role.Learner ? snapshot : null);
+            rows.Read(rows.Role.Address.Role == Role.Learner ? snapshot : null);
         if (_node.IsUp)
             stopped.ForEach(rows => rows.Role.Start());
         else
@@ -99,9 +96,10 @@ internal sealed class SeatStorage
         {
             if (rows.DeleteUpTo is not { } upTo)
                 continue;
-            var delete = new DeleteRows(rows.Stream, upTo);
-            yield return delete;
-            rows.Deleted(hasFailed: delete.Failure is not null);
+            var outcome = new Outcome();
+            foreach (var statement in _process.Journal.Delete(rows.Stream, upTo, outcome))
+                yield return statement;
+            rows.Deleted(outcome.HasFailed);
         }
     }
 

@@ -19,7 +19,9 @@ internal sealed class SeatedGroup
     private readonly Dictionary<string, Node> _byAddress = [];
     private readonly Dictionary<NodeId, List<Node>> _byId = [];
     private readonly SeatCores _shell;
+    private readonly List<RoleHost> _leaseUsers = [];
     private bool _isRestored;
+    private bool _areLeasesOver;
 
     public SeatedGroup(World world, JointPlan plan, SeatedGroupCores cores, SeatCores shell)
     {
@@ -61,7 +63,7 @@ internal sealed class SeatedGroup
         _byId[node.Id].Add(node);
         if (_isRestored)
             Cluster.Log.Ignore([node]);
-        if (Plan.HasLease)
+        if (Plan.HasLease && !_areLeasesOver)
             AddLeaseUser(node);
         return node;
     }
@@ -73,11 +75,18 @@ internal sealed class SeatedGroup
         Cluster.Log.Abandon(Cluster.Nodes);
     }
 
+    /// <summary>The replicas stop to compete for the lock.</summary>
+    public void EndLeases()
+    {
+        _areLeasesOver = true;
+        _leaseUsers.ForEach(user => user.Crash());
+    }
+
     /// <summary>Keep-alives write no row, so only the hold keeps a former holder from renewing the lease of its own client.</summary>
     private void AddLeaseUser(Node node)
     {
-        Cluster.Group.Add(node, new RoleAddress(Role.Client, node.Name),
-            () => new LockUser(Cluster, node, Seen) { Pace = Pace.Slow, ReleasePercent = 2 }, hasJournal: false);
+        _leaseUsers.Add(Cluster.Group.Add(node, new RoleAddress(Role.Client, node.Name),
+            () => new LockUser(Cluster, node, Seen) { Pace = Pace.Slow, ReleasePercent = 2 }, hasJournal: false));
 
         // The client reaches its own node only within the process.
         node.KnownClients.Add(node.Name);

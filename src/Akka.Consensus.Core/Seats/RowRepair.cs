@@ -1,0 +1,134 @@
+namespace Akka.Consensus.Core.Seats;
+
+/// <summary>Runs a check on the primary, and fails unless the seat was still this process's.</summary>
+internal delegate IEnumerable<Statement> Verification(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null);
+
+internal enum LossCause
+{
+    /// <summary>The newest rows are missing, as after a failover or a restore.</summary>
+    LostCommits,
+
+    /// <summary>Old rows are missing, as after a clean-up job.</summary>
+    Deletion,
+}
+
+/// <summary>Rule 10: finds out whether the database still has the rows of a seat, and writes missing ones again.</summary>
+/// <remarks>
+/// A row gets its former number and content. So this is harmless if the row exists after all, or if a successor has the seat by then: it
+/// is like any insert that arrives late.
+/// </remarks>
+internal class RowRepair(SeatSettings settings, SeatView view)
+{
+    private const int MaxBatchRows = 256;
+    private const int MaxBatchBytes = 2 * 1024 * 1024;
+
+    private TimeSpan _auditAt = TimeSpan.MinValue;
+
+    public RowCopy Journal { get; } = new();
+
+    public RowCopy Snapshots { get; } = new();
+
+    /// <summary>Whether the primary lacks rows that have counted. No write counts then.</summary>
+    public bool IsIncomplete { get; private set; }
+
+    /// <summary>Null unless an audit has found rows missing.</summary>
+    public LossCause? Cause { get; private set; }
+
+    /// <summary>The last row of the table at which no row was known to be missing.</summary>
+    public long IntactIn { get; private set; }
+
+    public virtual bool IsAuditDue => IsIncomplete || view.Now >= _auditAt;
+
+    public void RequestAudit() => _auditAt = TimeSpan.MinValue;
+
+    /// <summary>The primary has counted the last rows of the streams.</summary>
+    public void Observe(List<RowRange> tails)
+    {
+        IsIncomplete |= tails.Exists(Journal.Lacks);
+        if (!IsIncomplete)
+            IntactIn = view.Table.Number;
+    }
+
+    /// <summary>Counts all rows, if that is due.</summary>
+    public IEnumerable<Statement> Audit(Verification verify, Outcome outcome)
+    {
+        if (!IsAuditDue)
+            yield break;
+        var (rows, snapshots) = (Journal.Whole(), Snapshots.Whole());
+        var older = rows.ConvertAll(range => new RowRange(range.Stream, 1, range.Last));
+        _auditAt = view.Now + settings.Patience;
+        foreach (var statement in outcome.Sequence(_ => rows.Count == 0 ? [] : verify([.. rows, .. older], outcome),
+            _ => CountSnapshots(snapshots, outcome)))
+            yield return statement;
+        if (outcome.HasFailed)
+            yield break;
+
+        // A deletion of the former holder may arrive late.
+        rows.ForEach(range => Journal.Forget(range.Stream, range.Trimmed));
+        if (rows.Exists(Journal.Lacks) || snapshots.Exists(Snapshots.Lacks))
+        {
+            var endsEarly = rows.Zip(older).Any(of => of.First.Highest < of.First.Last && of.Second.Count > 0);
+            (IsIncomplete, Cause) = (true, Cause ?? (endsEarly ? LossCause.LostCommits : LossCause.Deletion));
+        }
+        else if (!rows.Exists(Journal.IsOutdated) && !snapshots.Exists(Snapshots.IsOutdated))
+        {
+            (IsIncomplete, Cause, _auditAt) = (false, null, view.Now + settings.AuditInterval);
+        }
+    }
+
+    /// <summary>Writes the missing rows. They count again when the next audit has found them.</summary>
+    public IEnumerable<Statement> Rewrite(Verification verify, Outcome outcome)
+    {
+        // A checkpoint of the log may depend on the snapshot.
+        var snapshots = Snapshots.Whole().SelectMany(range => Snapshots.Read(range.Stream, range.First, range.Last)).OrderBy(s => s.Number);
+        foreach (var snapshot in snapshots.ToList())
+        {
+            var store = new StoreSnapshot(snapshot.Stream, snapshot.Number, snapshot.Content);
+            yield return store;
+            if (outcome.Fails(store))
+                yield break;
+        }
+
+        foreach (var range in Journal.Whole())
+        {
+            foreach (var statement in Rewrite(Journal.Read(range.Stream, range.First, range.Last), verify, outcome))
+                yield return statement;
+        }
+    }
+
+    private static bool IsOneBatch(List<Row> rows) => rows.Count == 1 || (rows.Count <= MaxBatchRows
+        && rows[^1].Number - rows[0].Number < rows.Count && rows.Sum(row => (long)row.Content.Length) <= MaxBatchBytes);
+
+    /// <summary>The unique index refuses a whole batch for one row that exists. So the missing rows are found by bisection.</summary>
+    private static IEnumerable<Statement> Rewrite(List<Row> rows, Verification verify, Outcome outcome)
+    {
+        if (outcome.HasFailed || rows.Count == 0)
+            yield break;
+        var range = new RowRange(rows[0].Stream, rows[0].Number, rows[^1].Number);
+        foreach (var statement in verify([range], outcome))
+            yield return statement;
+        if (outcome.HasFailed || range.Count >= rows.Count || range.Trimmed == range.Last)
+            yield break;
+        if (range.Highest == 0 && IsOneBatch(rows))
+        {
+            var insert = new InsertRows(new RowBatch(range.Stream, range.First, rows.ConvertAll(row => row.Content)));
+            yield return insert;
+            outcome.Fails(insert);
+            yield break;
+        }
+
+        var half = rows.Count / 2;
+        foreach (var statement in Rewrite(rows[..half], verify, outcome).Concat(Rewrite(rows[half..], verify, outcome)))
+            yield return statement;
+    }
+
+    /// <summary>The update finds no row, so it commits nothing. But a standby refuses it.</summary>
+    private IEnumerable<Statement> CountSnapshots(List<RowRange> ranges, Outcome outcome)
+    {
+        if (ranges.Count == 0)
+            yield break;
+        var check = new CheckSnapshots(ranges) { Update = settings.Commits.Update(ranges[0].Stream, number: 0) };
+        yield return check;
+        outcome.Fails(check);
+    }
+}

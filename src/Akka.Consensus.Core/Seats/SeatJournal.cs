@@ -1,0 +1,170 @@
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus.Core.Seats;
+
+/// <summary>The journal and the snapshots of a seat. Run one procedure on the journal, and one on the snapshots, at a time.</summary>
+internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJournal(commits)
+{
+    private const string StandbyLags = "The database has shown other rows than its primary has. A standby may lag.";
+
+    // The streams whose copy has all rows of the database.
+    private readonly HashSet<string> _loaded = new(StringComparer.Ordinal);
+    private long _snapshots;
+
+    /// <summary>The rows of the streams that are loaded.</summary>
+    public RowCopy Rows => holder.Repair.Journal;
+
+    protected override string? Refusal => holder.Phase == SeatPhase.Ended ? holder.Loss ?? "The seat is released." : null;
+
+    /// <summary>Copies a stream into <see cref="Rows"/>, unless it is there. The rows count once the primary has confirmed them.</summary>
+    public IEnumerable<Statement> Load(string stream, Outcome outcome)
+    {
+        RequireSeat();
+        if (_loaded.Contains(stream))
+            yield break;
+        var (known, found) = (Math.Max(holder.Seat!.RowBase, Rows.Highest(stream)), new List<Row>());
+        ReadRows page;
+        do
+        {
+            yield return page = new ReadRows(stream, (found.Count == 0 ? known : found[^1].Number) + 1);
+            if (outcome.Fails(page))
+                yield break;
+            found.AddRange(page.Rows);
+        }
+        while (page.Rows.Count > 0);
+
+        var range = RowRange.After(stream, known);
+        foreach (var statement in ConfirmReplay(range, found, outcome))
+            yield return statement;
+        if (outcome.HasFailed)
+            yield break;
+        Rows.Add(found);
+        Rows.Use(stream, range.Highest);
+        _loaded.Add(stream);
+    }
+
+    public override IEnumerable<Statement> Write(IReadOnlyList<RowBatch> batches, Outcome outcome)
+    {
+        RequireSeat();
+        foreach (var statement in base.Write(batches, outcome))
+            yield return statement;
+        if (outcome.HasFailed)
+            _loaded.ExceptWith(batches.Select(batch => batch.Stream));
+        else
+            Rows.Add(batches.SelectMany(batch => batch.Numbered));
+    }
+
+    public IEnumerable<Statement> Delete(string stream, long upTo, Outcome outcome)
+    {
+        Rows.Forget(stream, upTo);
+        var delete = new DeleteRows(stream, upTo);
+        yield return delete;
+        outcome.Fails(delete);
+    }
+
+    /// <summary>A number for a snapshot, or for a piece of one (rule 5).</summary>
+    public virtual long NextSnapshotNumber() => holder.Seat!.SnapshotNumber(++_snapshots);
+
+    /// <summary>Succeeds if the primary has no later snapshot than the one that the node has read, perhaps from a standby.</summary>
+    /// <param name="stream">The stream.</param>
+    /// <param name="number">That snapshot's number; 0 if the node has found none.</param>
+    /// <param name="outcome">Gets the failure.</param>
+    public virtual IEnumerable<Statement> ConfirmLatest(string stream, long number, Outcome outcome)
+    {
+        var later = RowRange.After(stream, Math.Max(number, holder.Seat!.SnapshotBase));
+        var check = new CheckSnapshots([later]) { Update = Commits.Update(stream, number) };
+        yield return check;
+        if (!Commits.Fails(check, outcome) && (later.Count > 0 || (number > 0 && !check.HasUpdated)))
+            outcome.Failure = StandbyLags;
+    }
+
+    /// <summary>Replaces the snapshot. Older ones stay until it counts, because a successor may have read one (rule 5).</summary>
+    /// <param name="stream">The stream.</param>
+    /// <param name="content">The snapshot, or its reference to its pieces.</param>
+    /// <param name="pieces">The pieces, which are stored already.</param>
+    /// <param name="outcome">Gets the failure.</param>
+    public IEnumerable<Statement> Save(string stream, byte[] content, IReadOnlyList<Row> pieces, Outcome outcome)
+    {
+        RequireSeat();
+        if ((outcome.Failure = Refusal) is not null)
+            yield break;
+        var store = new StoreSnapshot(stream, NextSnapshotNumber(), content);
+        yield return store;
+        if (outcome.Fails(store))
+            yield break;
+        foreach (var statement in outcome.Sequence(_ => CommitSnapshot(store, outcome), ConfirmSnapshot))
+            yield return statement;
+        if (outcome.HasFailed)
+            yield break;
+        holder.Repair.Snapshots.Replace([.. pieces, new Row(stream, store.Number, content)]);
+
+        // The snapshot counts even if this fails.
+        yield return new DeleteOlderSnapshots(stream, store.Number);
+    }
+
+    protected override IEnumerable<Statement> Prepare(bool isRetry, Outcome attempt) =>
+        isRetry || !holder.View.IsConnected || holder.Repair.IsIncomplete ? Verify([], attempt) : [];
+
+    /// <summary>
+    /// Rule 3. A server that shows the new rows also shows every take before them, even if it is a standby. A later take precedes the
+    /// successor's replay, which therefore includes them. If the read finds anything unexpected, the primary decides.
+    /// </summary>
+    protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt)
+    {
+        List<RowRange> written = [.. batches.Select(RowRange.Of)];
+        if (isDurable && !MayBeCancelled(holder.View.HasStandby))
+        {
+            List<RowRange> before = [.. batches.SelectMany(RowBefore)];
+            var read = new CheckSeats([.. written, .. before]);
+            yield return read;
+            var isUnchanged = holder.Phase == SeatPhase.Held && read.Number == holder.View.Table.Number && !holder.Repair.IsIncomplete;
+            var isStored = written.TrueForAll(IsStored) && !before.Exists(Rows.Lacks) && !MayBeCancelled(read.HasStandby);
+            if (attempt.Fails(read) || (isUnchanged && isStored))
+                yield break;
+        }
+
+        foreach (var statement in Verify(written, attempt, Commits.Update(batches[^1].Stream, batches[^1].Last)))
+            yield return statement;
+        if (!attempt.HasFailed && !written.TrueForAll(IsStored))
+            attempt.Failure = NotOnThePrimary;
+    }
+
+    protected virtual bool IsStored(RowRange written) => written.IsFull;
+
+    /// <summary>Rule 9. The plugin does not report the warning of a cancelled commit, but a direct statement does.</summary>
+    protected virtual bool MayBeCancelled(bool hasStandby) => hasStandby;
+
+    /// <summary>Rule 10. A pooler can deliver an insert to the next primary, behind a gap, without any failure.</summary>
+    protected virtual IEnumerable<RowRange> RowBefore(RowBatch batch) => Rows.TailOf(batch.Stream);
+
+    /// <summary>Rule 9. The rows may have come from a standby that lags, or from a commit that was cancelled.</summary>
+    protected virtual IEnumerable<Statement> ConfirmReplay(RowRange range, List<Row> found, Outcome outcome)
+    {
+        foreach (var statement in Verify([range], outcome))
+            yield return statement;
+        var highest = Math.Max(range.Trimmed, found.Count == 0 ? 0 : found[^1].Number);
+        if (!outcome.HasFailed && (range.Count != found.Count || range.Highest != highest))
+            outcome.Failure = StandbyLags;
+    }
+
+    protected virtual IEnumerable<Statement> ConfirmSnapshot(Outcome outcome) => Verify([], outcome);
+
+    private IEnumerable<Statement> CommitSnapshot(StoreSnapshot store, Outcome outcome)
+    {
+        var check = new CheckSnapshots([]) { Update = Commits.Update(store.Stream, store.Number) };
+        yield return check;
+        if (!Commits.Fails(check, outcome) && !check.HasUpdated)
+            outcome.Failure = NotOnThePrimary;
+    }
+
+    private IEnumerable<Statement> Verify(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
+    {
+        foreach (var statement in holder.Confirm(ranges, outcome, own))
+            yield return statement;
+        if (!outcome.HasFailed && holder.Repair.IsIncomplete)
+            outcome.Failure = "The database has lost rows of this node, which must be written again first.";
+    }
+
+    private void RequireSeat() =>
+        Invariant.Require(holder.MayOpenJournal || holder.Phase == SeatPhase.Ended, "a journal is used before its seat is taken");
+}

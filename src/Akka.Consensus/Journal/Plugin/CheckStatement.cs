@@ -1,0 +1,102 @@
+using System.Data.Common;
+using System.Globalization;
+using Akka.Configuration;
+using Akka.Consensus.Core.Seats;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>The SQL of a <see cref="CheckRows"/> on one of the plugin's tables. It takes one round trip. Immutable.</summary>
+/// <param name="dialect">The kind of database.</param>
+/// <param name="table">The table.</param>
+/// <param name="columns">Its further columns.</param>
+/// <param name="prefix">Precedes each persistence id.</param>
+internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, CheckedColumns columns, string prefix)
+{
+    private readonly string _table = dialect.NameOf(table);
+    private readonly string _id = dialect.Quote(table.PersistenceId);
+    private readonly string _number = dialect.Quote(table.SequenceNumber);
+
+    /// <summary>The text, which has the parameters of <see cref="ParametersOf"/>.</summary>
+    public string TextOf(CheckRows check)
+    {
+        // Without the addition, PostgreSQL may search the index on the numbers of all the application's streams.
+        var last = $"(SELECT MAX({_number} + 0) FROM {_table} WHERE {_id} = @seats)";
+        List<string> results =
+        [
+            check is CheckSeats ? last : "NULL",
+            check is CheckSeats { Update: not null }
+                ? $"(SELECT {dialect.Quote(columns.Content)} FROM {_table} WHERE {_id} = @seats AND {_number} = {last})"
+                : "NULL",
+            dialect.HasStandby,
+            .. check.Ranges.Select((_, i) => $"r{i}.live, r{i}.highest, r{i}.trimmed"),
+        ];
+        var query = string.Join(", ", results) + (check.Ranges.Count == 0 ? "" : $" FROM {string.Join(", ", check.Ranges.Select(Count))}");
+        if (check.Update is not { } update)
+            return $"SELECT 0, {query}";
+
+        // MySQL and SQL Server do not log an update that changes nothing. The snapshots' column has no type that all mappings share, but
+        // their update matters only on PostgreSQL. A row's time moves by 100 ns.
+        var (created, row) = (dialect.Quote(columns.Created), Invariant($"{_id} = @updated AND {_number} = {update.Number}"));
+        return dialect.UpdateAndSelect(_table, $"{created} = {created}{(check is CheckSnapshots ? "" : " + 1")}", row, query);
+    }
+
+    public IEnumerable<(string Name, object Value)> ParametersOf(CheckRows check)
+    {
+        if (check is CheckSeats)
+            yield return ("@seats", prefix + SeatTable.Stream);
+        if (check.Update is { } update)
+            yield return ("@updated", prefix + update.Stream);
+        if (check.Ranges.Count > 0 && columns.Deleted is not null)
+            yield return ("@deleted", true);
+        for (var i = 0; i < check.Ranges.Count; i++)
+            yield return ($"@stream{i}", prefix + check.Ranges[i].Stream);
+    }
+
+    /// <summary>Fills in the results.</summary>
+    /// <param name="check">The statement.</param>
+    /// <param name="reader">Is at its only row.</param>
+    /// <param name="deserialize">Turns the stored form of a row into its content.</param>
+    public static void Read(CheckRows check, DbDataReader reader, Func<byte[], byte[]> deserialize)
+    {
+        const int FirstOfRanges = 4, OfEachRange = 3;
+        (check.HasUpdated, check.HasStandby) = (Number(0) > 0, Number(3) > 0);
+        if (check is CheckSeats seats)
+            (seats.Number, seats.Row) = (Number(1), reader.IsDBNull(2) ? null : deserialize(reader.GetFieldValue<byte[]>(2)));
+        foreach (var (range, at) in check.Ranges.Select((range, i) => (range, FirstOfRanges + (i * OfEachRange))))
+            (range.Count, range.Highest, range.Trimmed) = (Number(at), Number(at + 1), Number(at + 2));
+
+        long Number(int column) => reader.IsDBNull(column) ? 0 : Convert.ToInt64(reader.GetValue(column), CultureInfo.InvariantCulture);
+    }
+
+    private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    private string Count(RowRange range, int i)
+    {
+        var isDeleted = columns.Deleted is { } deleted ? $"{dialect.Quote(deleted)} = @deleted" : "1 = 0";
+        return Invariant($"""
+            (SELECT SUM(CASE WHEN {isDeleted} THEN 0 ELSE 1 END) AS live, MAX({_number}) AS highest,
+              MAX(CASE WHEN {isDeleted} THEN {_number} ELSE 0 END) AS trimmed
+            FROM {_table} WHERE {_id} = @stream{i} AND {_number} BETWEEN {range.First} AND {range.Last}) r{i}
+            """);
+    }
+}
+
+/// <summary>The columns that a <see cref="CheckStatement"/> needs beside the key, unquoted.</summary>
+/// <param name="Created">The row's time.</param>
+/// <param name="Content">Its payload.</param>
+/// <param name="Deleted">Marks the last row of a deletion; null in the table of snapshots.</param>
+internal sealed record CheckedColumns(string Created, string Content, string? Deleted)
+{
+    /// <param name="plugin">The journal's or the snapshot store's section, with its defaults.</param>
+    public static (JournalNames Table, CheckedColumns Columns) Of(Config plugin)
+    {
+        var name = plugin.GetString("table-compatibility-mode") ?? plugin.GetString("table-mapping");
+        var mapping = plugin.GetConfig(name).WithFallback(plugin.GetConfig("default"));
+        var kind = mapping.HasPath("journal") ? "journal" : "snapshot";
+        var schema = mapping.GetString("schema-name") is { Length: > 0 } given ? given : null;
+        return (new JournalNames(schema, mapping.GetString($"{kind}.table-name"), Column("persistence-id"), Column("sequence-number")),
+            kind == "journal" ? new(Column("created"), Column("message"), Column("deleted")) : new(Column("created"), Column(kind), null));
+
+        string Column(string key) => mapping.GetString($"{kind}.columns.{key}");
+    }
+}

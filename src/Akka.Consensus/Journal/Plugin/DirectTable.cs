@@ -1,0 +1,108 @@
+using System.Data.Common;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal.Postgres;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>Executes <see cref="CheckRows"/> on one of the plugin's tables, without the plugin, one at a time. Thread-safe.</summary>
+/// <param name="connector">Reaches the database.</param>
+/// <param name="connectionString">Null for the application's <c>DataOptions</c>.</param>
+/// <param name="statement">The SQL.</param>
+internal sealed class DirectTable(PluginConnector connector, string? connectionString, CheckStatement statement) : IDisposable
+{
+    private const int ReadSeconds = 10;
+
+    private readonly Lock _gate = new();
+    private PluginConnector.Lease? _lease;
+    private CommitWatch? _commits;
+    private bool _isDisposed;
+
+    /// <summary>Whether the connection stays open, so that a server without a free one does not end a hold.</summary>
+    public bool KeepsConnection { get; init; }
+
+    /// <summary>Turns the stored form of a row into its content.</summary>
+    public Func<byte[], byte[]> Deserialize { get; init; } = stored => stored;
+
+    /// <exception cref="IOException">The statement has failed, or its commit was cancelled.</exception>
+    public void Execute(CheckRows check)
+    {
+        lock (_gate)
+        {
+            var keeps = false;
+            try
+            {
+                var connection = (_lease ??= Open()).Connection;
+                if (_commits is null)
+                    Run(connection, check);
+                else
+                    _commits.Commit(() => Run(connection, check));
+                keeps = KeepsConnection && !_isDisposed;
+            }
+            catch (Exception failure) when (failure is not IOException { InnerException: not null })
+            {
+                throw connector.Explain(failure);
+            }
+            finally
+            {
+                // The server may be a standby by now. A new connection resolves the host again.
+                if (!keeps)
+                    Close();
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+            Close();
+        }
+    }
+
+    private PluginConnector.Lease Open()
+    {
+        var lease = connector.Open(connectionString);
+        _commits = lease.Connection.GetType().Name == "NpgsqlConnection" ? new CommitWatch() : null;
+        _commits?.Watch(lease.Connection);
+        return lease;
+    }
+
+    private void Run(DbConnection connection, CheckRows check)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = statement.TextOf(check);
+        command.CommandTimeout = (int?)check.Update?.Timeout.TotalSeconds ?? ReadSeconds;
+        foreach (var (name, value) in statement.ParametersOf(check))
+        {
+            var parameter = command.CreateParameter();
+            (parameter.ParameterName, parameter.Value) = (name, value);
+            command.Parameters.Add(parameter);
+        }
+
+        // A commit that fails does so after the result.
+        using var reader = command.ExecuteReader();
+        var isAnswered = false;
+        do
+        {
+            for (; reader.Read(); isAnswered = true)
+                CheckStatement.Read(check, reader, Deserialize);
+        }
+        while (reader.NextResult());
+        if (!isAnswered)
+            throw new InvalidDataException("The server has returned no result");
+    }
+
+    private void Close()
+    {
+        (var lease, _lease) = (_lease, null);
+        try
+        {
+            lease?.Dispose();
+        }
+        catch (Exception broken) when (broken is DbException or IOException)
+        {
+            // The statement has its own result, and the connection is gone either way.
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Seats;
+
+/// <summary>Makes the database lose rows while no other fault strikes. No oracle excuses anything then.</summary>
+internal sealed class RowLosses(ReplicaSet replicas, Prng random)
+{
+    public const string Repairs = "running replicas record a loss of rows, and write them again";
+    public const string NoFounding = "a process exits if seats have rows but no table";
+
+    private DatabaseContent Content => replicas.Database.Content;
+
+    /// <summary>The time within which a loss is repaired.</summary>
+    public long Patience => (long)(replicas.Settings.AuditInterval * 2).TotalMicroseconds + 10 * Schedule.Second;
+
+    /// <summary>Whether each holder has the database's confirmation for all its rows, and the database has all that have counted.</summary>
+    public bool IsRepaired => replicas.Checker.IsComplete(Content) && replicas.Checker.Table.Loss is null or { IsRepaired: true }
+        && replicas.Processes.TrueForAll(process => !process.Holder.Repair.IsIncomplete);
+
+    /// <summary>A failover to a standby that lags, or a restore. Behind a pooler, no statement fails.</summary>
+    public void GoBackTo(DatabaseContent earlier)
+    {
+        replicas.World.Faults.Note(Fault.RevertedDisk, "database", "loses its last commits");
+        replicas.Database.Restore(earlier, keepsStatements: random.Percent(50));
+        replicas.Checker.Lose();
+    }
+
+    /// <summary>A clean-up job deletes old rows of the table of seats and of the running replicas.</summary>
+    public void Delete()
+    {
+        var prefixes = replicas.Processes.Select(process => process.Holder.Seat!.Prefix).Append(SeatTable.Stream).ToList();
+        var (keepsLast, deletesSnapshots) = (random.Percent(40), random.Percent(30));
+        var streams = Content.Streams.Keys.Where(name => prefixes.Exists(name.StartsWith)).Order(StringComparer.Ordinal);
+        var left = streams.Aggregate(Content, (content, name) =>
+        {
+            var kept = (int)random.Between(keepsLast ? 1 : 0, random.Pick([1, 1, 5]));
+            return content.With(name, content[name].KeepNewest(kept, deletesSnapshots));
+        });
+        replicas.World.Faults.Note(Fault.WipedDisk, "database", "loses old rows");
+        replicas.Database.Restore(left, keepsStatements: true);
+        replicas.Checker.Lose();
+    }
+
+    /// <summary>The same job deletes the whole table of seats, while no replica runs.</summary>
+    public void DeleteTable()
+    {
+        replicas.World.Faults.Note(Fault.WipedDisk, "database", "loses the table of seats");
+        replicas.Database.Restore(Content.With(SeatTable.Stream, StoredStream.Empty), keepsStatements: false);
+    }
+}
