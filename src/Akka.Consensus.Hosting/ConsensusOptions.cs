@@ -22,6 +22,12 @@ public sealed class ConsensusOptions
     public string? RestoreFrom { get; set; }
 
     /// <summary>
+    /// Vouches that the journal's database keeps each commit although its settings say otherwise, as with Neon, which reports
+    /// <c>fsync = off</c>. If the database does lose a commit, a lock can have two holders.
+    /// </summary>
+    public bool? AssumeDurable { get; set; }
+
+    /// <summary>
     /// This node's name, such as its pod's, in a group that manages its own members. Set it instead of <see cref="NodeId"/> and
     /// <see cref="Members"/>. A node that returns under its name with an empty data directory replaces its previous instance.
     /// </summary>
@@ -134,6 +140,7 @@ public sealed class ConsensusOptions
         .Add("in-database", InDatabase)
         .Add("seats.takeover-wait", TakeoverWait)
         .Add("seats.restore-from", RestoreFrom)
+        .Add("journal.assume-durable", AssumeDurable)
         .Add("name", Name)
         .Add("voters", Voters)
         .Add("max-voters", MaxVoters)

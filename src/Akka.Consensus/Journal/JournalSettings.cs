@@ -21,6 +21,13 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
     /// <summary>The application's Akka.Persistence.Sql plugins.</summary>
     public const string Plugin = "plugin";
 
+    /// <summary>The last sentence of a message about a finding that <see cref="AssumeDurable"/> waives.</summary>
+    public const string AssumeDurableHint =
+        "If the service keeps each commit durable by other means, set akka.consensus.journal.assume-durable = on.";
+
+    /// <summary><c>akka.consensus.journal.assume-durable</c>: the operator vouches that the database keeps its commits.</summary>
+    public bool AssumeDurable { get; init; }
+
     /// <summary><c>akka.consensus.in-database</c>: the journal is a seat's, in the application's plugins.</summary>
     public bool InDatabase { get; init; }
 
@@ -40,6 +47,7 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
             $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}")
         {
             InDatabase = consensus.GetSwitch("in-database", "akka.consensus."),
+            AssumeDurable = consensus.GetSwitch("journal.assume-durable", "akka.consensus."),
             JournalPluginId = consensus.GetString("journal.journal-plugin-id", ""),
             SnapshotPluginId = consensus.GetString("journal.snapshot-plugin-id", ""),
         };

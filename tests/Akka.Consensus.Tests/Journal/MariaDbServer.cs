@@ -1,11 +1,7 @@
-using System.Diagnostics;
-using MySqlConnector;
-using Xunit;
-
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A MariaDB server with its default limits, on a free port and in a temporary folder.</summary>
-public sealed class MariaDbServer : IAsyncLifetime
+/// <summary>A MariaDB server with its default limits, and a binary log.</summary>
+public sealed class MariaDbServer : MySqlFamilyServer
 {
     // The plugin's own statements read a table of information_schema that only MySQL has.
     private const string Tables = """
@@ -21,49 +17,15 @@ public sealed class MariaDbServer : IAsyncLifetime
           serializer_id INT, PRIMARY KEY (persistence_id, sequence_number))
         """;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-mariadb-").FullName;
-    private readonly int _port = FreePorts.Take(1);
-    private Process? _server;
-    private int _databases;
+    protected override string Program => "mariadbd";
 
-    private string Connection => $"Server=127.0.0.1;Port={_port};User ID=root;SslMode=None";
-
-    /// <summary>Runs a statement, and returns its first value.</summary>
-    public static object? Execute(string connectionString, string sql)
-    {
-        using var connection = new MySqlConnection(connectionString);
-        connection.Open();
-        using var command = new MySqlCommand(sql, connection);
-        return command.ExecuteScalar();
-    }
+    protected override string[] Options => ["--skip-grant-tables", "--log-bin=changes", "--sync-binlog=1"];
 
     /// <returns>The connection string of a new database with the tables of Akka.Persistence.Sql.</returns>
-    public string CreateDatabase()
+    public override string CreateDatabase()
     {
-        var name = $"voter{Interlocked.Increment(ref _databases)}";
-        Execute(Connection, $"CREATE DATABASE {name}; USE {name}; {Tables}");
-        return $"{Connection};Database={name}";
-    }
-
-    public async Task InitializeAsync()
-    {
-        var log = Path.Combine(_folder, "server.log");
-        await File.WriteAllTextAsync(log, "");
-        _server = Process.Start("mariadbd",
-        [
-            "--no-defaults", $"--user={Environment.UserName}", $"--datadir={_folder}", $"--socket={_folder}/socket", $"--log-error={log}",
-            "--bind-address=127.0.0.1", $"--port={_port}", "--skip-grant-tables",
-        ]);
-        await UntilAsync(() => Log().Contains("ready for connections", StringComparison.Ordinal), Log);
-
-        string Log() => File.ReadAllText(log);
-    }
-
-    public async Task DisposeAsync()
-    {
-        using var server = _server;
-        server?.Kill();
-        await (server?.WaitForExitAsync() ?? Task.CompletedTask);
-        Directory.Delete(_folder, recursive: true);
+        var connection = base.CreateDatabase();
+        Execute(connection, Tables);
+        return connection;
     }
 }

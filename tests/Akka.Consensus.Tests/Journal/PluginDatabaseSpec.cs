@@ -33,6 +33,7 @@ public abstract class PluginDatabaseSpec
 
         database.RequireUniqueIndex();
         database.RequireDurable();
+        Assert.Null(database.FindLossRisk());
     }
 
     [Fact]
@@ -82,7 +83,7 @@ public abstract class PluginDatabaseSpec
         Action[] calls =
         [
             database.RequireDurable, database.RequireUniqueIndex, () => database.HasRows("akka-consensus/"),
-            () => database.VoterConnectionString(), () => database.FindRisk(),
+            () => database.VoterConnectionString(), () => database.FindLossRisk(), () => database.FindOutageRisk(),
         ];
 
         Assert.All(calls, call => Assert.DoesNotContain("secret", Assert.Throws<IOException>(call).ToString(), StringComparison.Ordinal));
@@ -106,10 +107,11 @@ public abstract class PluginDatabaseSpec
 
     protected abstract void Execute(string sql);
 
-    private protected PluginDatabase Database(string? connection = null, string? provider = null, string settings = Mapping) =>
+    private protected PluginDatabase Database(string? connection = null, string? provider = null, string settings = Mapping,
+        bool assumeDurable = false) =>
         PluginDatabase.Of(ConfigurationFactory.ParseString(
             $"provider-name = \"{provider ?? Provider}\", connection-string = {Quoted(connection ?? Connection)}, {settings}"),
-            ActorSystemSetup.Empty);
+            ActorSystemSetup.Empty, assumeDurable);
 }
 
 public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
@@ -232,15 +234,49 @@ public sealed class MariaDbDatabaseSpec(MariaDbServer server) : PluginDatabaseSp
     protected override string Unreachable { get; } = $"Server=127.0.0.1;Port={FreePorts.Take(1)};User ID=root;Password=secret";
 
     [Theory]
-    [InlineData("innodb_flush_log_at_trx_commit", 2, "innodb_flush_log_at_trx_commit is 2")]
-    [InlineData("read_only", 1, "is read-only")]
-    public void A_server_that_could_lose_a_commit_should_be_refused(string variable, int value, string reason)
+    [InlineData("innodb_flush_log_at_trx_commit", 2, "innodb_flush_log_at_trx_commit is 2", true)]
+    [InlineData("read_only", 1, "is read-only", false)]
+    public void A_server_that_could_lose_a_commit_should_be_refused(string variable, int value, string reason, bool canBeVouchedFor)
     {
         Execute($"SET GLOBAL {variable} = {value}");
         var refusal = Record.Exception(Database().RequireDurable);
+        var vouched = Record.Exception(Database(assumeDurable: true).RequireDurable);
         Execute($"SET GLOBAL {variable} = DEFAULT");
 
         Assert.Contains(reason, Assert.IsType<JournalException>(refusal).Message, StringComparison.Ordinal);
+        Assert.Equal(canBeVouchedFor, vouched is null);
+    }
+
+    [Theory]
+    [InlineData(0, 1, true)]
+    [InlineData(100, 1, true)]
+    [InlineData(0, 3, false)]
+    public void A_binary_log_that_is_not_synced_should_be_a_risk_unless_InnoDB_syncs_the_commit(int binlog, int flush, bool isRisk)
+    {
+        Execute($"SET GLOBAL sync_binlog = {binlog}, GLOBAL innodb_flush_log_at_trx_commit = {flush}");
+        var (risk, vouched) = (Database().FindLossRisk(), Database(assumeDurable: true).FindLossRisk());
+        Execute("SET GLOBAL sync_binlog = 1, GLOBAL innodb_flush_log_at_trx_commit = 1");
+
+        Assert.Equal(isRisk, risk?.Contains($"sync_binlog is {binlog}", StringComparison.Ordinal) == true);
+        Assert.Null(vouched);
+    }
+
+    [Fact]
+    public async Task A_server_whose_InnoDB_is_read_only_should_be_refused()
+    {
+        var reader = new MariaDbServer();
+        try
+        {
+            await reader.InitializeAsync();
+            var connection = reader.CreateDatabase();
+            await reader.RestartAsync("--innodb-read-only");
+
+            Assert.Contains("is read-only", Refusal(Database($"{connection};Pooling=false").RequireDurable), StringComparison.Ordinal);
+        }
+        finally
+        {
+            await reader.DisposeAsync();
+        }
     }
 
     [Fact]
@@ -257,11 +293,11 @@ public sealed class MariaDbDatabaseSpec(MariaDbServer server) : PluginDatabaseSp
     public void A_server_that_never_ends_a_transaction_should_be_a_risk()
     {
         var database = Database($"{Connection};Pooling=false");
-        Assert.Contains("idle_write_transaction_timeout", database.FindRisk(), StringComparison.Ordinal);
+        Assert.Contains("idle_write_transaction_timeout", database.FindOutageRisk(), StringComparison.Ordinal);
 
         Execute("SET GLOBAL idle_write_transaction_timeout = 30");
 
-        Assert.Null(database.FindRisk());
+        Assert.Null(database.FindOutageRisk());
     }
 
     protected override void Execute(string sql) => MariaDbServer.Execute(Connection, sql);

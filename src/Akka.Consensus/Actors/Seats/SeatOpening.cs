@@ -19,8 +19,8 @@ internal static class SeatOpening
         log.Info("This process holds the seat {0}, as the node {1}.", seat.Name, seat.Id);
         _ = Task.Run(new LoneOutageCheck(system, consensus, keeper).RunAsync);
         CreateFolder(settings.DataDirectory);
-        if (keeper.Plugins.Risk is { } risk)
-            log.Warning("{0}", risk);
+        foreach (var warning in keeper.Plugins.Warnings)
+            log.Warning("{0}", warning);
         if (seat.Generation > 0 && seat.CreatedIn == seat.TakenIn)
             store.DeleteFormer(roles, log);
         if (settings.Seats.RestoreFrom.Length == 0)

@@ -35,6 +35,7 @@ internal sealed class SeatPlugins : IDisposable
     private readonly ExtendedActorSystem _system;
     private readonly Config _journal;
     private readonly Config _snapshots;
+    private readonly PluginDatabase _snapshotDatabase;
     private readonly ActorSystemSetup _setup;
     private readonly string _prefix;
     private DirectTable? _journalTable;
@@ -47,7 +48,8 @@ internal sealed class SeatPlugins : IDisposable
         _journal = SectionOf(config, ids.JournalId, PluginSections.JournalClass, "journal-plugin-id");
         _snapshots = SectionOf(config, ids.SnapshotsId, PluginSections.SnapshotsClass, "snapshot-plugin-id");
         (Name, _setup, _prefix) = (ids.JournalId, setup, $"{PluginDatabase.Prefix}{group}/");
-        Database = PluginDatabase.Of(_journal, setup);
+        Database = PluginDatabase.Of(_journal, setup, settings.AssumeDurable);
+        _snapshotDatabase = PluginDatabase.Of(_snapshots, setup, settings.AssumeDurable);
         _system = CreateSystem();
     }
 
@@ -57,8 +59,8 @@ internal sealed class SeatPlugins : IDisposable
     /// <summary>The journal's database.</summary>
     public PluginDatabase Database { get; }
 
-    /// <inheritdoc cref="PluginDatabase.FindRisk"/>
-    public string? Risk { get; private set; }
+    /// <summary>What <see cref="Prepare"/> has found that does not stop the start.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
 
     public StatementInterceptor? Interceptor => _setup.Get<StatementInterceptor>().Value;
 
@@ -70,20 +72,23 @@ internal sealed class SeatPlugins : IDisposable
     /// <exception cref="JournalException">A database could lose a vote.</exception>
     public void Prepare()
     {
-        var snapshots = PluginDatabase.Of(_snapshots, _setup);
         Database.RequireDurable();
-        snapshots.RequireDurable();
-        Risk = Database.FindRisk();
+        _snapshotDatabase.RequireDurable();
         var own = PluginSections.Own;
         Add(_journal, Database, own.JournalId);
-        Add(_snapshots, snapshots, own.SnapshotsId);
+        Add(_snapshots, _snapshotDatabase, own.SnapshotsId);
         EnsureTable(_journal, Database.RequireUniqueIndex, () => CreateTables(own.JournalId, Database.Owner,
             plugins => plugins.JournalFor(own.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#")));
-        EnsureTable(_snapshots, RequireSnapshotTable, () => CreateTables(own.SnapshotsId, snapshots.Owner,
+        EnsureTable(_snapshots, RequireSnapshotTable, () => CreateTables(own.SnapshotsId, _snapshotDatabase.Owner,
             plugins => plugins.SnapshotStoreFor(own.SnapshotsId), thread => new PluginSnapshots(thread, _prefix).Latest("#")));
         var bytes = _system.Serialization.FindSerializerForType(typeof(byte[]));
         _journalTable ??= Database.OpenTable(_prefix, keepsConnection: true, bytes);
-        _snapshotTable ??= snapshots.OpenTable(_prefix, keepsConnection: false, bytes);
+        _snapshotTable ??= _snapshotDatabase.OpenTable(_prefix, keepsConnection: false, bytes);
+        Warnings =
+        [
+            .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindLossRisk()),
+            .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindOutageRisk()),
+        ];
     }
 
     /// <summary>Starts a thread that uses the journal plugin. Close it before this is disposed.</summary>

@@ -6,6 +6,8 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <summary>MySQL and MariaDB.</summary>
 internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
 {
+    private const string Flush = "innodb_flush_log_at_trx_commit";
+
     public override string VoterPool => "Minimum Pool Size=0;Connection Reset=false" + (hasApplicationName ? $";{Application}" : "");
 
     public override string Quote(string name) => $"`{name}`";
@@ -25,16 +27,25 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
         FROM information_schema.statistics WHERE {Is(table)} AND non_unique = 0
         """;
 
-    public override string? FindLoss(DbConnection connection)
+    public override string? FindLoss(DbConnection connection, bool assumeDurable)
     {
-        if (Text(connection, "SELECT @@read_only") is not ("0" or "OFF"))
+        // A reader of Aurora sets only the second.
+        if (IsOn(connection, "read_only") || IsOn(connection, "innodb_read_only"))
             return $"is read-only, as a replica is. {UsePrimary}";
 
         // MariaDB's 3 syncs more often than 1.
-        var flush = Text(connection, "SELECT @@innodb_flush_log_at_trx_commit");
-        return flush is "1" or "3" ? null
-            : $"must sync every commit, but innodb_flush_log_at_trx_commit is {flush}. Set it to 1 in the server's configuration.";
+        var flush = Variable(connection, Flush);
+        return flush is "1" or "3" || assumeDurable ? null
+            : $"must sync every commit, but {Flush} is {flush}. Set it to 1 in the server's configuration. "
+            + JournalSettings.AssumeDurableHint;
     }
+
+    // With a binary log, InnoDB syncs only the prepared transaction. A recovery rolls that back unless the binary log has it.
+    public override string? FindLossRisk(DbConnection connection) =>
+        IsOn(connection, "log_bin") && Variable(connection, Flush) is not "3" && Variable(connection, "sync_binlog") is not "1" and var sync
+            ? $"has a binary log, but sync_binlog is {sync}. A power failure can undo its last commits, and then a lock can have two "
+            + $"holders. Set sync_binlog to 1 in the server's configuration. {JournalSettings.AssumeDurableHint}"
+            : null;
 
     public override string? FindTableFault(DbConnection connection, JournalNames table) => Text(connection,
         $"SELECT engine FROM information_schema.tables WHERE {Is(table)} AND engine <> 'InnoDB'") is { } engine
@@ -42,12 +53,17 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
         : null;
 
     // Only MariaDB has these variables.
-    public override string? FindRisk(DbConnection connection) =>
-        connection.Rows<string, string>("SHOW VARIABLES WHERE variable_name IN "
-            + "('idle_transaction_timeout', 'idle_write_transaction_timeout')") is [(_, "0"), (_, "0")]
+    public override string? FindOutageRisk(DbConnection connection) =>
+        Variable(connection, "idle_transaction_timeout") is "0" && Variable(connection, "idle_write_transaction_timeout") is "0"
             ? "never ends an idle transaction. If a host is lost during a write, its open transaction can block the next holder of its "
             + "seat for hours. Set idle_write_transaction_timeout in the server's configuration, for example to 30."
             : null;
+
+    // SELECT would fail on a compatible server that lacks the variable.
+    private static string? Variable(DbConnection connection, string name) =>
+        connection.Rows<string, string>($"SHOW VARIABLES WHERE variable_name = {Literal(name)}") is [var (_, value)] ? value : null;
+
+    private static bool IsOn(DbConnection connection, string name) => Variable(connection, name) is not (null or "0" or "OFF");
 
     private static string Is(JournalNames table) => $"table_schema = DATABASE() AND table_name = {Literal(table.Table)}";
 }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Consensus.Journal.Postgres;
@@ -17,9 +18,10 @@ internal static class PluginChecks
     /// <param name="id">The plugin's id.</param>
     /// <param name="type">The full name of the plugin's expected class.</param>
     /// <param name="key">The setting that names the plugin.</param>
+    /// <param name="assumeDurable">Whether the operator vouches for the database.</param>
     /// <exception cref="ConsensusConfigurationException">The plugin is not that of Akka.Persistence.Sql, or is misconfigured.</exception>
     /// <exception cref="JournalException">The database could lose a commit, or cannot be reached.</exception>
-    public static void Require(Config config, string id, string type, string key)
+    public static void Require(Config config, string id, string type, string key, bool assumeDurable)
     {
         var found = id.Length == 0 ? "" : config.GetString($"{id}.class", "");
         if (found.Split(',')[0].Trim() != type)
@@ -38,7 +40,21 @@ internal static class PluginChecks
             return;
         else if (provider is not "SQLite.MS")
             throw new ConsensusConfigurationException($"{id}.provider-name is '{provider}'. A voter on SQLite needs SQLite.MS.");
-        RequireDurable(config.GetConfig(id), id);
+        RequireDurable(PluginDatabase.Of(config.GetConfig(id), ActorSystemSetup.Empty, assumeDurable), id);
+    }
+
+    /// <summary>Logs the findings that do not stop a voter with the store <c>plugin</c>. Call it when the tables exist.</summary>
+    /// <param name="system">The voter's ActorSystem.</param>
+    /// <param name="settings">Has the ids of both plugins.</param>
+    /// <exception cref="IOException">A database cannot be reached.</exception>
+    public static void Inspect(ActorSystem system, JournalSettings settings)
+    {
+        var (journal, snapshots) = (DatabaseOf(settings.JournalPluginId), DatabaseOf(settings.SnapshotPluginId));
+        foreach (var warning in PluginDatabase.Warnings(journal, snapshots, FindLoss))
+            system.ConsensusLog().Warning("{0}", warning);
+
+        PluginDatabase DatabaseOf(string id) =>
+            PluginDatabase.Of(system.Settings.Config.GetConfig(id), system.Settings.Setup, settings.AssumeDurable);
     }
 
     /// <summary>
@@ -47,11 +63,25 @@ internal static class PluginChecks
     public static bool IsDamage(Exception failure) =>
         failure is SqliteException { SqliteErrorCode: SqliteCorrupt or SqliteNotADatabase } or DbException { SqlState: "XX001" or "XX002" };
 
-    private static void RequireDurable(Config plugin, string id)
+    /// <summary>This store runs on any database of the plugin. <see cref="Require"/> refuses some, and others get a warning.</summary>
+    private static string? FindLoss(PluginDatabase database)
     {
         try
         {
-            PluginDatabase.Of(plugin, ActorSystemSetup.Empty).RequireDurable();
+            return database.IsKnown ? database.FindServerLoss() ?? database.FindLossRisk() : null;
+        }
+        catch (IOException failure)
+        {
+            // A server that only speaks the protocol of a known one may lack its settings.
+            return $"does not tell whether it syncs each commit ({ConnectionMistakes.WordsOf(failure.InnerException ?? failure)}).";
+        }
+    }
+
+    private static void RequireDurable(PluginDatabase database, string id)
+    {
+        try
+        {
+            database.RequireDurable();
         }
         catch (IOException failure)
         {

@@ -17,11 +17,16 @@ internal sealed class PluginDatabase
 
     private readonly PluginConnector _connector;
     private readonly PluginDialect? _dialect;
+    private readonly bool _assumeDurable;
 
-    private PluginDatabase(PluginConnector connector) => (_connector, _dialect) = (connector, PluginDialect.Find(connector.Provider));
+    private PluginDatabase(PluginConnector connector, bool assumeDurable) =>
+        (_connector, _dialect, _assumeDurable) = (connector, PluginDialect.Find(connector.Provider), assumeDurable);
 
     /// <inheritdoc cref="PluginConnector.Owner"/>
     public string Owner => _connector.Owner;
+
+    /// <summary>Whether the provider is one whose database can be asked.</summary>
+    public bool IsKnown => _dialect is not null;
 
     private PluginDialect Dialect => _dialect ?? throw new ConsensusConfigurationException(
         $"The provider-name of {Owner} is '{_connector.Provider}'. A voter needs PostgreSQL, SqlServer, MySql, MySqlConnector "
@@ -30,14 +35,26 @@ internal sealed class PluginDatabase
     /// <summary>Reads a plugin's settings, without connecting.</summary>
     /// <param name="plugin">The journal's or the snapshot store's own section, with or without the plugin's defaults.</param>
     /// <param name="setup">May contain the plugin's <c>DataOptions</c>.</param>
+    /// <param name="assumeDurable">Whether the operator vouches for the database.</param>
     /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing.</exception>
-    public static PluginDatabase Of(Config plugin, ActorSystemSetup setup) => new(new PluginConnector(plugin, setup));
+    public static PluginDatabase Of(Config plugin, ActorSystemSetup setup, bool assumeDurable = false) =>
+        new(new PluginConnector(plugin, setup), assumeDurable);
+
+    /// <summary>The warnings about two plugins' databases. A finding on both is given once, because they are usually the same.</summary>
+    public static IEnumerable<string> Warnings(PluginDatabase journal, PluginDatabase snapshots, Func<PluginDatabase, string?> find)
+    {
+        var (ofJournal, ofSnapshots) = (find(journal), find(snapshots));
+        if (ofJournal is not null)
+            yield return $"The database of {journal.Owner} {ofJournal}";
+        if (ofSnapshots is not null && ofSnapshots != ofJournal)
+            yield return $"The database of {snapshots.Owner} {ofSnapshots}";
+    }
 
     /// <summary>Refuses a database that could lose a commit. Switches SQLite to WAL mode.</summary>
     /// <exception cref="JournalException">The database does not sync each commit, or is a standby.</exception>
     public void RequireDurable()
     {
-        if (Use(Dialect.FindLoss) is { } problem)
+        if (FindLoss() is { } problem)
             throw new JournalException($"The database of {Owner} {problem}");
     }
 
@@ -64,10 +81,7 @@ internal sealed class PluginDatabase
     public List<string> FindIds(string persistenceIdPrefix)
     {
         var table = JournalNames.Of(_connector.Settings);
-        var id = Dialect.Quote(table.PersistenceId);
-
-        // LIKE cannot use the index under most of PostgreSQL's collations. This range can, and contains our ids under each of them.
-        var sql = $"SELECT DISTINCT {id}, '' FROM {Dialect.NameOf(table)} WHERE {id} > 'akka-cons' AND {id} < 'akka-cont'";
+        var sql = Dialect.ListIds(table);
         var rows = Use(connection => connection.Query(Dialect.FindTable(table)) is null ? [] : connection.Rows<string, string>(sql));
         return [.. rows.Select(row => row.First).Where(found => found.StartsWith(persistenceIdPrefix, StringComparison.Ordinal))];
     }
@@ -102,8 +116,16 @@ internal sealed class PluginDatabase
         return _connector.Use(plain, _ => Dialect.GuardedConnection(plain)) is { } guarded && Accepts(guarded) ? guarded : plain;
     }
 
-    /// <summary>Advice about a setting that can prolong an outage; null if there is none.</summary>
-    public string? FindRisk() => Use(Dialect.FindRisk) is { } risk ? $"The database of {Owner} {risk}" : null;
+    /// <inheritdoc cref="PluginDialect.FindLossRisk"/>
+    public string? FindLossRisk() => _assumeDurable ? null : Use(Dialect.FindLossRisk);
+
+    /// <summary>What <see cref="RequireDurable"/> refuses on a server. SQLite is left out, because its check changes the file.</summary>
+    public string? FindServerLoss() => Dialect is SqliteDialect ? null : FindLoss();
+
+    /// <inheritdoc cref="PluginDialect.FindOutageRisk"/>
+    public string? FindOutageRisk() => Use(Dialect.FindOutageRisk);
+
+    private string? FindLoss() => Use(connection => Dialect.FindLoss(connection, _assumeDurable));
 
     private string? FindFault(DbConnection connection, JournalNames table)
     {
@@ -112,8 +134,7 @@ internal sealed class PluginDatabase
             .Any(index => index.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(key));
         return Dialect.FindTableFault(connection, table) ?? (isUnique ? null
             : "has no unique index on persistence id and sequence number, so two processes could take the same seat. Create it: "
-            + $"CREATE UNIQUE INDEX {Dialect.Quote($"{table.Table}_unique")} ON {Dialect.NameOf(table)} "
-            + $"({string.Join(", ", key.Select(Dialect.Quote))})");
+            + Dialect.CreateUniqueIndex(table));
     }
 
     private bool Accepts(string connectionString)

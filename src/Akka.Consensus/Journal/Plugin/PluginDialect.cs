@@ -53,12 +53,30 @@ internal abstract class PluginDialect
     /// <summary>A query for the index and the column of each part of a key that is unique among all rows.</summary>
     public abstract string ListUniqueColumns(JournalNames table);
 
-    /// <summary>Why a commit could be lost; null if it cannot.</summary>
-    public abstract string? FindLoss(DbConnection connection);
+    /// <summary>A query for the persistence ids that may be a voter's.</summary>
+    public string ListIds(JournalNames table)
+    {
+        // LIKE cannot use the index under most of PostgreSQL's collations. This range can, and contains our ids under each of them.
+        var id = Quote(table.PersistenceId);
+        return $"SELECT DISTINCT {id}, '' FROM {NameOf(table)} WHERE {id} > 'akka-cons' AND {id} < 'akka-cont'";
+    }
+
+    public string CreateUniqueIndex(JournalNames table) =>
+        $"CREATE UNIQUE INDEX {Quote($"{table.Table}_unique")} ON {NameOf(table)} "
+        + $"({Quote(table.PersistenceId)}, {Quote(table.SequenceNumber)})";
+
+    /// <summary>Why a commit could be lost, which refuses a start; null if it cannot.</summary>
+    /// <param name="connection">The database.</param>
+    /// <param name="assumeDurable">Whether the operator vouches for its storage.</param>
+    public abstract string? FindLoss(DbConnection connection, bool assumeDurable);
+
+    /// <summary>A further way to lose a commit. It is only a warning, because released versions run on such a database.</summary>
+    public virtual string? FindLossRisk(DbConnection connection) => null;
 
     public virtual string? FindTableFault(DbConnection connection, JournalNames table) => null;
 
-    public virtual string? FindRisk(DbConnection connection) => null;
+    /// <summary>A setting with which one process can block the seats of others.</summary>
+    public virtual string? FindOutageRisk(DbConnection connection) => null;
 
     /// <summary>The connection string with a limit for open transactions; null if it cannot contain one.</summary>
     public virtual string? GuardedConnection(string connectionString) => null;

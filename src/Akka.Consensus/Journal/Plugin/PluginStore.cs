@@ -97,6 +97,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
             store._latest.Latest(PluginOwner.Id);
             store._group = PluginGroup.Find(system.Settings, settings.JournalPluginId);
             store._owner.Claim(store.Name, settings.Voter, mark);
+            PluginChecks.Inspect(system, settings);
             return store;
         }
         catch (Exception failure)
@@ -146,8 +147,8 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         // Adds the defaults of Akka.Persistence to the configuration.
         Persistence.Persistence.Instance.Apply(system);
         var (journal, snapshots) = PluginSections.Of(system.Settings.Config, settings);
-        PluginChecks.Require(system.Settings.Config, journal, PluginSections.JournalClass, "journal-plugin-id");
-        PluginChecks.Require(system.Settings.Config, snapshots, PluginSections.SnapshotsClass, "snapshot-plugin-id");
+        PluginChecks.Require(system.Settings.Config, journal, PluginSections.JournalClass, "journal-plugin-id", settings.AssumeDurable);
+        PluginChecks.Require(system.Settings.Config, snapshots, PluginSections.SnapshotsClass, "snapshot-plugin-id", settings.AssumeDurable);
         return settings with { JournalPluginId = journal, SnapshotPluginId = snapshots };
     }
 

@@ -30,7 +30,9 @@ internal sealed class PostgresDialect : PluginDialect
         WHERE i.indrelid = to_regclass({Literal(NameOf(table))}) AND i.indisunique AND i.indisvalid AND i.indpred IS NULL
         """;
 
-    public override string? FindLoss(DbConnection connection) => PostgresChecks.FindLoss(connection);
+    public override string? FindLoss(DbConnection connection, bool assumeDurable) => PostgresChecks.FindLoss(connection, assumeDurable);
+
+    public override string? FindLossRisk(DbConnection connection) => PostgresChecks.FindLossRisk(connection);
 
     public override string? FindTableFault(DbConnection connection, JournalNames table) =>
         Text(connection, $"SELECT relpersistence::text FROM pg_class WHERE oid = to_regclass({Literal(NameOf(table))})") is "u"

@@ -1,12 +1,27 @@
 using System.Data.Common;
+using Akka.Consensus.Journal.Postgres;
 
 namespace Akka.Consensus.Journal.Plugin;
 
-/// <summary>SQL Server and Azure SQL.</summary>
+/// <summary>SQL Server and Azure SQL. No spec runs these statements, so list each one in SqlServerDialectSpec, which parses it.</summary>
 internal sealed class SqlServerDialect : PluginDialect
 {
+    public const string ReadUpdateability = "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))";
+    public const string ReadDelayedDurability = $"SELECT delayed_durability_desc {OfThisDatabase}";
+    public const string DisableDelayedDurability = "ALTER DATABASE CURRENT SET DELAYED_DURABILITY = DISABLED";
+    public const string ReadSnapshotReads = $"SELECT is_read_committed_snapshot_on {OfThisDatabase}";
+    public const string EnableSnapshotReads = "ALTER DATABASE CURRENT SET READ_COMMITTED_SNAPSHOT ON";
+
+    // In Azure SQL Database, DB_ID() may differ from the id in sys.databases.
+    private const string OfThisDatabase = "FROM sys.databases WHERE name = DB_NAME()";
+
+    // After a failed login, a pool would repeat the error for up to 60 s without trying, and so prolong an outage.
+    private const string NeverBlock = "PoolBlockingPeriod=NeverBlock";
+
     // The driver sends its reset together with the next statement.
-    public override string VoterPool => $"{Application};Min Pool Size=0";
+    public override string VoterPool => $"{Application};Min Pool Size=0;{NeverBlock}";
+
+    public override string CheckSuffix => $";{NeverBlock}";
 
     public override string Quote(string name) => $"[{name}]";
 
@@ -20,12 +35,17 @@ internal sealed class SqlServerDialect : PluginDialect
           AND i.ignore_dup_key = 0 AND c.key_ordinal > 0
         """;
 
-    // In Azure SQL Database, DB_ID() may differ from the id in sys.databases.
-    public override string? FindLoss(DbConnection connection) =>
-        Text(connection, "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))") is "READ_ONLY"
-            ? $"is read-only, as a secondary replica is. {UsePrimary}"
-        : Text(connection, "SELECT delayed_durability_desc FROM sys.databases WHERE name = DB_NAME()") is "FORCED"
-            ? "must sync every commit, but its delayed durability is FORCED. Change that: "
-            + "ALTER DATABASE CURRENT SET DELAYED_DURABILITY = DISABLED"
+    public override string? FindLoss(DbConnection connection, bool assumeDurable)
+    {
+        if (Text(connection, ReadUpdateability) is "READ_ONLY")
+            return $"is read-only, as a secondary replica is. {UsePrimary}";
+        return Text(connection, ReadDelayedDurability) is "FORCED"
+            ? $"must sync every commit, but its delayed durability is FORCED. Change that: {DisableDelayedDurability}"
+            : null;
+    }
+
+    public override string? FindOutageRisk(DbConnection connection) => connection.Query(ReadSnapshotReads) is false
+        ? "has READ_COMMITTED_SNAPSHOT off. If one replica pauses during a write, its open transaction blocks the reads of all others. "
+        + $"Change that while no other connection is open: {EnableSnapshotReads}"
         : null;
 }

@@ -25,11 +25,19 @@ internal sealed class SqliteDialect : PluginDialect
         """;
 
     // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
-    public override string? FindLoss(DbConnection connection)
+    public override string? FindLoss(DbConnection connection, bool assumeDurable)
     {
         var (mode, synchronous) = (connection.Query("PRAGMA journal_mode=WAL"), connection.Query("PRAGMA synchronous"));
         return mode is "wal" && synchronous is long and >= SynchronousFull ? null
             : $"must be a file that syncs every commit, but its journal_mode is '{mode}' and synchronous is {synchronous}. Name a file "
             + "on a local disk in its connection-string.";
     }
+
+    public override string? FindLossRisk(DbConnection connection) => !IsOnNetwork(connection.DataSource) ? null
+        : $"is the file '{connection.DataSource}' on a network share. SQLite's WAL mode does not work across hosts, so processes on "
+        + $"two hosts can corrupt the file. Use a local disk, or a database server. {JournalSettings.AssumeDurableHint}";
+
+    // On Windows, DriveInfo takes only paths with a drive letter. Elsewhere it describes the file system of any path.
+    private static bool IsOnNetwork(string file) => Path.IsPathRooted(file)
+        && (file.StartsWith(@"\\", StringComparison.Ordinal) || new DriveInfo(file).DriveType == DriveType.Network);
 }

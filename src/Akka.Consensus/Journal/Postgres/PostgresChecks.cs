@@ -8,31 +8,68 @@ namespace Akka.Consensus.Journal.Postgres;
 /// </summary>
 internal static class PostgresChecks
 {
+    // An ordinary user sees the rows of both views, but not their state or sync_state. A logical subscriber, which cannot be promoted, is
+    // connected to a database, and a standby is not. If standbys are named as synchronous and none of them runs, commits wait.
+    private const string HasOnlyAsynchronousStandbys = """
+        SELECT current_setting('synchronous_standby_names') = '' AND EXISTS (
+          SELECT 1 FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid)
+          WHERE a.datid IS NULL AND r.application_name NOT IN ('pg_basebackup', 'pg_receivewal'))
+        """;
+
     /// <summary>Refuses a server that could lose a commit made through this connection.</summary>
+    /// <param name="connection">Has no open transaction.</param>
+    /// <param name="database">The database's name for messages.</param>
+    /// <param name="assumeDurable">Whether the operator vouches for the database.</param>
+    /// <returns>A warning for the node's log; null if there is none.</returns>
     /// <exception cref="JournalException">The server could lose a commit, or is a standby.</exception>
-    public static void RequireDurable(DbConnection connection, string database)
+    public static string? RequireDurable(DbConnection connection, string database, bool assumeDurable = false)
     {
-        if (FindLoss(connection) is { } problem)
+        if (FindLoss(connection, assumeDurable) is { } problem)
             throw new JournalException($"The journal '{database}' {problem}");
+        return !assumeDurable && FindLossRisk(connection) is { } risk ? $"The journal '{database}' {risk}" : null;
     }
 
     /// <summary>Why a commit through this connection could be lost, as the end of a sentence with its remedy; null if it cannot.</summary>
-    public static string? FindLoss(DbConnection connection) => connection.Query("SELECT pg_is_in_recovery()") is true
-        ? "is on a standby server. Connect the voter to the primary, without failover, because a promoted standby can lose votes."
-        : FindLoss(connection.Query("SELECT current_setting('synchronous_commit')"), connection.Query("SELECT current_setting('fsync')"));
+    public static string? FindLoss(DbConnection connection, bool assumeDurable)
+    {
+        if (connection.Query("SELECT pg_is_in_recovery()") is true)
+            return "is on a standby server. Connect to the primary. A failover is safe only to a synchronous standby.";
+        return FindLoss(connection.Query("SELECT current_setting('synchronous_commit')"),
+            connection.Query("SELECT current_setting('fsync')"), assumeDurable);
+    }
 
     /// <summary>Why these settings could lose a commit; null if they cannot.</summary>
     /// <param name="synchronousCommit">The server's value of <c>synchronous_commit</c>.</param>
     /// <param name="fsync">The server's value of <c>fsync</c>.</param>
-    public static string? FindLoss(object? synchronousCommit, object? fsync)
+    /// <param name="assumeDurable">Whether the operator vouches for the database.</param>
+    public static string? FindLoss(object? synchronousCommit, object? fsync, bool assumeDurable = false)
     {
-        // remote_apply additionally waits for a standby
-        if (synchronousCommit is not ("on" or "remote_apply"))
+        // The remote values also wait for the primary's disk. With off, a commit returns before any storage has it, so nobody can vouch.
+        var waits = synchronousCommit is "on" or "remote_write" or "remote_apply" || (assumeDurable && synchronousCommit is "local");
+        if (!waits)
         {
             return $"must sync every commit, but synchronous_commit is '{synchronousCommit}' for this connection. Set it to on, for the "
                 + "server, the database and the user, and in the connection string.";
         }
 
-        return fsync is "on" ? null : $"must reach the disk, but fsync is '{fsync}' on its server. Set fsync = on in postgresql.conf.";
+        return fsync is "on" || assumeDurable ? null
+            : $"must reach the disk, but fsync is '{fsync}' on its server. Set fsync = on in postgresql.conf. "
+            + JournalSettings.AssumeDurableHint;
+    }
+
+    /// <summary>Why a failover could lose a commit, in the same form; null if there is no sign of that.</summary>
+    public static string? FindLossRisk(DbConnection connection)
+    {
+        try
+        {
+            return connection.Query(HasOnlyAsynchronousStandbys) is not true ? null
+                : "has standbys, and none is synchronous. A failover to one of them can lose votes, and then a lock can have two holders. "
+                + $"Set synchronous_standby_names, or never promote those standbys. {JournalSettings.AssumeDurableHint}";
+        }
+        catch (DbException hidden) when (hidden is { SqlState: not null, IsTransient: false })
+        {
+            // A service may hide these views, or lack them.
+            return null;
+        }
     }
 }

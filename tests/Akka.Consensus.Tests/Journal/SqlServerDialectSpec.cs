@@ -1,0 +1,53 @@
+using Akka.Consensus.Journal.Plugin;
+using Microsoft.SqlServer.TransactSql.ScriptDom;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Journal;
+
+/// <summary>No spec runs SQL Server. Microsoft's parser checks the syntax of the statements for it, but not their names or types.</summary>
+public sealed class SqlServerDialectSpec
+{
+    private static readonly SqlServerDialect Dialect = new();
+
+    [Theory]
+    [InlineData(null, "journal")]
+    [InlineData("dbo", "EventJournal")]
+    [InlineData("my schema", "it's")]
+    public void Each_statement_should_parse_from_SQL_Server_2014_on_and_in_Azure(string? schema, string name)
+    {
+        var table = new JournalNames(schema, name, "PersistenceID", "SequenceNr");
+        string[] statements =
+        [
+            SqlServerDialect.ReadUpdateability,
+            SqlServerDialect.ReadDelayedDurability,
+            SqlServerDialect.DisableDelayedDurability,
+            SqlServerDialect.ReadSnapshotReads,
+            SqlServerDialect.EnableSnapshotReads,
+            Dialect.FindTable(table),
+            Dialect.ListUniqueColumns(table),
+            Dialect.ListIds(table),
+            Dialect.CreateUniqueIndex(table),
+        ];
+
+        Assert.All(statements, statement => Assert.Empty(ErrorsOf(statement)));
+    }
+
+    [Fact]
+    public void The_parsers_should_refuse_another_dialect() =>
+        Assert.NotEmpty(ErrorsOf(new PostgresDialect().FindTable(new JournalNames(null, "journal", "id", "number"))));
+
+    [Fact]
+    public void No_pool_should_pause_after_a_failed_login() => Assert.All([Dialect.VoterPool, Dialect.CheckSuffix],
+        options => Assert.Contains("PoolBlockingPeriod=NeverBlock", options.Split(';')));
+
+    private static IEnumerable<string> ErrorsOf(string statement)
+    {
+        TSqlParser[] parsers = [new TSql120Parser(true), new TSql160Parser(true, SqlEngineType.SqlAzure), new TSql170Parser(true)];
+        return parsers.SelectMany(parser =>
+        {
+            using var text = new StringReader(statement);
+            parser.Parse(text, out var errors);
+            return errors.Select(error => $"{parser.GetType().Name}: {error.Message}");
+        });
+    }
+}
