@@ -15,7 +15,7 @@ public sealed class SqlServerDialectSpec
     [InlineData("my schema", "it's")]
     public void Each_statement_should_parse_from_SQL_Server_2014_on_and_in_Azure(string? schema, string name)
     {
-        var table = new JournalNames(schema, name, "PersistenceID", "SequenceNr");
+        var table = new JournalNames(schema, name, "PersistenceID", "SequenceNr", "Payload");
         string[] statements =
         [
             SqlServerDialect.ReadUpdateability,
@@ -27,6 +27,8 @@ public sealed class SqlServerDialectSpec
             Dialect.ListUniqueColumns(table),
             Dialect.ListIds(table),
             Dialect.CreateUniqueIndex(table),
+            Dialect.ReadPayloadLimit(table),
+            Dialect.WidenPayload(table, "NOT NULL"),
         ];
 
         Assert.All(statements, statement => Assert.Empty(ErrorsOf(statement)));
@@ -34,7 +36,7 @@ public sealed class SqlServerDialectSpec
 
     [Fact]
     public void The_parsers_should_refuse_another_dialect() =>
-        Assert.NotEmpty(ErrorsOf(new PostgresDialect().FindTable(new JournalNames(null, "journal", "id", "number"))));
+        Assert.NotEmpty(ErrorsOf(new PostgresDialect().FindTable(new JournalNames(null, "journal", "id", "number", "bytes"))));
 
     [Fact]
     public void No_pool_should_pause_after_a_failed_login() => Assert.All([Dialect.VoterPool, Dialect.CheckSuffix],

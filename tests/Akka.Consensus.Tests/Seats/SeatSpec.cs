@@ -207,20 +207,3 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
 
     protected override void AllowInserts() => Execute("ALTER TABLE journal DROP CONSTRAINT refuse");
 }
-
-[Trait("Tier", "long")]
-public sealed class MariaDbSeatSpec(MariaDbServer server) : SeatSpec, IClassFixture<MariaDbServer>
-{
-    protected override string Provider => "MySqlConnector";
-
-    protected override string Connection { get; } = server.CreateDatabase();
-
-    protected override bool CreatesTables => false;
-
-    protected override object? Execute(string sql) => MariaDbServer.Execute(Connection, sql);
-
-    protected override void RefuseInserts() =>
-        Execute("CREATE TRIGGER refuse BEFORE INSERT ON journal FOR EACH ROW SIGNAL SQLSTATE '45000'");
-
-    protected override void AllowInserts() => Execute("DROP TRIGGER refuse");
-}

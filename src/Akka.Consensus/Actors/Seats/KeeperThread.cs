@@ -111,7 +111,7 @@ internal sealed class KeeperThread
     }
 
     private StatementRunner RunnerFor(PluginEvents events, PluginSnapshots snapshots) =>
-        new(events, snapshots, new PluginFormat { IsPlain = true })
+        new(events, snapshots, Plugins.Format)
         {
             Gate = _gate,
             Changed = Publish,

@@ -62,6 +62,9 @@ internal sealed class SeatPlugins : IDisposable
     /// <summary>What <see cref="Prepare"/> has found that does not stop the start.</summary>
     public IReadOnlyList<string> Warnings { get; private set; } = [];
 
+    /// <summary>The form of the payloads. Every write must take its payload from here, so that none is cut off.</summary>
+    public PluginFormat Format { get; } = new() { IsPlain = true };
+
     public StatementInterceptor? Interceptor => _setup.Get<StatementInterceptor>().Value;
 
     private PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
@@ -88,6 +91,7 @@ internal sealed class SeatPlugins : IDisposable
         [
             .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindLossRisk()),
             .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindOutageRisk()),
+            .. Format.FitTo(Database, _snapshotDatabase),
         ];
     }
 

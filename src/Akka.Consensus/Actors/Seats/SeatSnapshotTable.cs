@@ -7,7 +7,7 @@ namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>A seat's snapshots. Their numbers follow the order of the holders, whatever their clocks say (rule 5).</summary>
 internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, StatementRunner runner, ExtendedActorSystem system)
-    : PluginSnapshotTable(keeper.Snapshots, system, new PluginFormat { IsPlain = true }, upgrade: () => { })
+    : PluginSnapshotTable(keeper.Snapshots, system, keeper.Plugins.Format, upgrade: () => { })
 {
     protected override string Prefix => seat.Prefix;
 

@@ -62,7 +62,7 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
             report(problem);
     };
 
-    public IJournalTable OpenTable(ExtendedActorSystem system) => new PluginJournalTable(_rows, new PluginFormat { IsPlain = true });
+    public IJournalTable OpenTable(ExtendedActorSystem system) => new PluginJournalTable(_rows, Keeper.Plugins.Format);
 
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SeatSnapshotTable(Keeper, _seat, _runner, system);
 

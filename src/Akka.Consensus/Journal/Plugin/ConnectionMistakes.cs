@@ -17,7 +17,7 @@ internal static class ConnectionMistakes
         {
             ArgumentException or FormatException or NotSupportedException =>
                 $"The driver of '{provider}' does not accept the connection string of {owner}"
-                + (MayQuoteSecret(words, connectionString)
+                + (failure is not NotSupportedException && MayQuoteSecret(words, connectionString)
                     ? ". Its message is left out, because it may quote the password. Check the format, and the option after the password."
                     : $" ({words})."),
             DbException refusal when IsRefusedOption(refusal) =>

@@ -2,17 +2,23 @@ using Akka.Configuration;
 
 namespace Akka.Consensus.Journal.Plugin;
 
-/// <summary>The names of the plugin's journal table, unquoted.</summary>
-internal sealed record JournalNames(string? Schema, string Table, string PersistenceId, string SequenceNumber)
+/// <summary>The names of the plugin's journal table, or of its snapshot table, unquoted.</summary>
+internal sealed record JournalNames(string? Schema, string Table, string PersistenceId, string SequenceNumber, string Payload)
 {
     /// <param name="plugin">The journal's section with its defaults.</param>
-    public static JournalNames Of(Config plugin)
+    public static JournalNames Of(Config plugin) =>
+        Of(plugin, plugin.GetString("table-compatibility-mode") ?? plugin.GetString("table-mapping"), "journal", "message");
+
+    /// <param name="plugin">The snapshot store's section with its defaults.</param>
+    public static JournalNames OfSnapshots(Config plugin) => Of(plugin, plugin.GetString("table-mapping"), "snapshot", "snapshot");
+
+    private static JournalNames Of(Config plugin, string name, string table, string payload)
     {
-        var name = plugin.GetString("table-compatibility-mode") ?? plugin.GetString("table-mapping");
         var mapping = plugin.GetConfig(name)?.WithFallback(plugin.GetConfig("default"))
-            ?? throw new ConsensusConfigurationException($"The journal plugin's table-mapping is '{name}', but it has no such section.");
+            ?? throw new ConsensusConfigurationException($"The {table} plugin's table-mapping is '{name}', but it has no such section.");
         return new JournalNames(mapping.GetString("schema-name") is { Length: > 0 } schema ? schema : null,
-            mapping.GetString("journal.table-name"), mapping.GetString("journal.columns.persistence-id"),
-            mapping.GetString("journal.columns.sequence-number"));
+            mapping.GetString($"{table}.table-name"), Column("persistence-id"), Column("sequence-number"), Column(payload));
+
+        string Column(string key) => mapping.GetString($"{table}.columns.{key}");
     }
 }

@@ -27,6 +27,11 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
         FROM information_schema.statistics WHERE {Is(table)} AND non_unique = 0
         """;
 
+    public override ShortColumn? FindShortColumn(DbConnection connection, JournalNames table) => ShortColumnOf(connection, table, $"""
+        SELECT CAST(character_octet_length AS SIGNED), IF(is_nullable = 'YES', 'NULL', 'NOT NULL') FROM information_schema.columns
+        WHERE {Is(table)} AND column_name = {Literal(table.Payload)} AND character_octet_length > 0
+        """, nullability => $"ALTER TABLE {NameOf(table)} MODIFY {Quote(table.Payload)} LONGBLOB {nullability}");
+
     public override string? FindLoss(DbConnection connection, bool assumeDurable)
     {
         // A reader of Aurora sets only the second.

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Journal.Plugin;
 /// </summary>
 internal readonly record struct PieceRange(long First, int Count)
 {
-    /// <summary>MariaDB accepts 16 MiB by default, and a driver may send each byte as two hex digits.</summary>
+    /// <summary>The largest piece. MariaDB accepts 16 MiB by default, and a driver may send each byte as two hex digits.</summary>
     public const int PieceBytes = 2 * 1024 * 1024;
 
     // Rows and snapshots are protobuf messages, which never begin with a zero.
@@ -26,10 +26,10 @@ internal readonly record struct PieceRange(long First, int Count)
 
     /// <summary>Writes the pieces under consecutive numbers.</summary>
     /// <returns>The bytes to store in place of the content.</returns>
-    public static byte[] Write(byte[] content, long first, Action<long, byte[]> write)
+    public static byte[] Write(byte[] content, int pieceBytes, long first, Action<long, byte[]> write)
     {
         var count = 0;
-        foreach (var piece in content.Chunk(PieceBytes))
+        foreach (var piece in content.Chunk(pieceBytes))
             write(first + count++, piece);
         var stored = new byte[Size];
         BinaryPrimitives.WriteInt64BigEndian(stored.AsSpan(1), first);

@@ -46,11 +46,12 @@ internal static class PluginChecks
     /// <summary>Logs the findings that do not stop a voter with the store <c>plugin</c>. Call it when the tables exist.</summary>
     /// <param name="system">The voter's ActorSystem.</param>
     /// <param name="settings">Has the ids of both plugins.</param>
+    /// <param name="format">Learns how much the tables hold.</param>
     /// <exception cref="IOException">A database cannot be reached.</exception>
-    public static void Inspect(ActorSystem system, JournalSettings settings)
+    public static void Inspect(ActorSystem system, JournalSettings settings, PluginFormat format)
     {
         var (journal, snapshots) = (DatabaseOf(settings.JournalPluginId), DatabaseOf(settings.SnapshotPluginId));
-        foreach (var warning in PluginDatabase.Warnings(journal, snapshots, FindLoss))
+        foreach (var warning in PluginDatabase.Warnings(journal, snapshots, FindLoss).Concat(format.FitTo(journal, snapshots)))
             system.ConsensusLog().Warning("{0}", warning);
 
         PluginDatabase DatabaseOf(string id) =>

@@ -19,14 +19,17 @@ internal sealed class PluginConnector
     /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing.</exception>
     public PluginConnector(Config plugin, ActorSystemSetup setup)
     {
-        var isJournal = !plugin.GetString("class", "").Contains("SqlSnapshotStore", StringComparison.Ordinal);
-        var defaults = PluginType("SqlPersistence").GetField(isJournal ? "DefaultJournalConfiguration" : "DefaultSnapshotConfiguration");
-        Owner = isJournal ? "the journal plugin" : "the snapshot plugin";
+        IsJournal = !plugin.GetString("class", "").Contains("SqlSnapshotStore", StringComparison.Ordinal);
+        var defaults = PluginType("SqlPersistence").GetField(IsJournal ? "DefaultJournalConfiguration" : "DefaultSnapshotConfiguration");
+        Owner = IsJournal ? "the journal plugin" : "the snapshot plugin";
         Settings = plugin.WithFallback((Config)defaults!.GetValue(null)!);
         _dataOptions = FindDataOptions(setup, Settings.GetString("plugin-id"));
         Provider = (_dataOptions is null ? Settings.GetString("provider-name") : ProviderOf(_dataOptions)) ?? "";
         ConnectionString = _dataOptions is null ? Settings.GetString("connection-string") ?? "" : null;
     }
+
+    /// <summary>False for the snapshot store.</summary>
+    public bool IsJournal { get; }
 
     /// <summary>The plugin, for messages.</summary>
     public string Owner { get; }

@@ -125,6 +125,15 @@ internal sealed class PluginDatabase
     /// <inheritdoc cref="PluginDialect.FindOutageRisk"/>
     public string? FindOutageRisk() => Use(Dialect.FindOutageRisk);
 
+    /// <inheritdoc cref="PluginDialect.FindShortColumn"/>
+    public ShortColumn? FindShortColumn()
+    {
+        if (!IsKnown)
+            return null;
+        var table = _connector.IsJournal ? JournalNames.Of(_connector.Settings) : JournalNames.OfSnapshots(_connector.Settings);
+        return Use(connection => Dialect.FindShortColumn(connection, table));
+    }
+
     private string? FindLoss() => Use(connection => Dialect.FindLoss(connection, _assumeDurable));
 
     private string? FindFault(DbConnection connection, JournalNames table)

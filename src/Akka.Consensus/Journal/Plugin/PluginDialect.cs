@@ -61,6 +61,9 @@ internal abstract class PluginDialect
         return $"SELECT DISTINCT {id}, '' FROM {NameOf(table)} WHERE {id} > 'akka-cons' AND {id} < 'akka-cont'";
     }
 
+    /// <summary>The payload column, if it holds fewer bytes than a piece may have; otherwise null.</summary>
+    public virtual ShortColumn? FindShortColumn(DbConnection connection, JournalNames table) => null;
+
     public string CreateUniqueIndex(JournalNames table) =>
         $"CREATE UNIQUE INDEX {Quote($"{table.Table}_unique")} ON {NameOf(table)} "
         + $"({Quote(table.PersistenceId)}, {Quote(table.SequenceNumber)})";
@@ -80,6 +83,15 @@ internal abstract class PluginDialect
 
     /// <summary>The connection string with a limit for open transactions; null if it cannot contain one.</summary>
     public virtual string? GuardedConnection(string connectionString) => null;
+
+    /// <param name="connection">The database.</param>
+    /// <param name="table">The table.</param>
+    /// <param name="readLimit">A query for the payload column's capacity and nullability. It has no row if there is no limit.</param>
+    /// <param name="widen">The statement that removes the limit, given the nullability.</param>
+    protected ShortColumn? ShortColumnOf(DbConnection connection, JournalNames table, string readLimit, Func<string, string> widen) =>
+        connection.Rows<long, string>(readLimit) is [(< PieceRange.PieceBytes and var capacity, var nullability)]
+            ? new ShortColumn($"{Quote(table.Payload)} of the table {NameOf(table)}", (int)capacity, widen(nullability))
+            : null;
 
     protected static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 

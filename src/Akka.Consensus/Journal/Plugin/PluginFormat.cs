@@ -8,13 +8,41 @@ namespace Akka.Consensus.Journal.Plugin;
 /// </summary>
 internal sealed class PluginFormat
 {
+    // Null if a column holds a whole piece.
+    private volatile ShortColumn? _journalColumn;
+    private volatile ShortColumn? _snapshotColumn;
+
     /// <summary>Whether new payloads are plain bytes. <see cref="PluginOwner"/> decides.</summary>
     public bool IsPlain { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public int JournalPieceBytes => _journalColumn?.Capacity ?? PieceRange.PieceBytes;
+
+    public int SnapshotPieceBytes => _snapshotColumn?.Capacity ?? PieceRange.PieceBytes;
 
     /// <summary>The bytes of a payload in either form; none if it is neither, which the reader then reports as damage.</summary>
     public static byte[] BytesOf(object payload) => payload as byte[] ?? (payload as StoredRow)?.Bytes ?? [];
 
-    public object PayloadOf(byte[] bytes) => IsPlain ? bytes : new StoredRow(bytes);
+    /// <summary>Learns how much the two tables hold. Call it when they exist, and before the first write.</summary>
+    /// <returns>The warnings for the node's log.</returns>
+    /// <exception cref="IOException">A database cannot be reached.</exception>
+    public IEnumerable<string> FitTo(PluginDatabase journal, PluginDatabase snapshots)
+    {
+        (_journalColumn, _snapshotColumn) = (journal.FindShortColumn(), snapshots.FindShortColumn());
+        return new[] { _journalColumn?.Warning, _snapshotColumn?.Warning }.OfType<string>();
+    }
 
-    public bool NeedsPieces(byte[] bytes) => IsPlain && bytes.Length > PieceRange.PieceBytes;
+    /// <summary>The payload of a row of the journal.</summary>
+    /// <exception cref="IOException">The bytes do not fit into their column.</exception>
+    public object PayloadOf(byte[] bytes) => PayloadOf(bytes, _journalColumn);
+
+    /// <summary>The same for a snapshot.</summary>
+    public object SnapshotPayloadOf(byte[] bytes) => PayloadOf(bytes, _snapshotColumn);
+
+    public bool NeedsPieces(byte[] bytes, int pieceBytes) => IsPlain && bytes.Length > pieceBytes;
+
+    private object PayloadOf(byte[] bytes, ShortColumn? column)
+    {
+        column?.RequireRoomFor(bytes);
+        return IsPlain ? bytes : new StoredRow(bytes);
+    }
 }

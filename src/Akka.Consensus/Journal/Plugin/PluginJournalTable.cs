@@ -11,7 +11,8 @@ namespace Akka.Consensus.Journal.Plugin;
 /// </remarks>
 internal sealed class PluginJournalTable(PluginRows events, PluginFormat format) : IJournalTable
 {
-    // The pieces of row N have numbers from N times this, or higher ones after a failed write. So those below are of earlier rows.
+    // The pieces of row N have numbers from N times this, or higher ones after a failed write or a row with more pieces. So those
+    // below are of earlier rows.
     private const long PiecesPerRow = 1024;
 
     public StoreThread Thread => events.Thread;
@@ -42,11 +43,12 @@ internal sealed class PluginJournalTable(PluginRows events, PluginFormat format)
     private byte[] Pack(IPersistentRepresentation row)
     {
         var bytes = ((StoredRow)row.Payload).Bytes;
-        if (!format.NeedsPieces(bytes))
+        if (!format.NeedsPieces(bytes, format.JournalPieceBytes))
             return bytes;
         var pieces = PieceRange.IdOf(row.PersistenceId);
         var first = Math.Max(events.Highest(pieces) + 1, row.SequenceNr * PiecesPerRow);
-        return PieceRange.Write(bytes, first, (number, piece) => events.Write(new RowBatch(pieces, number, [piece])));
+        return PieceRange.Write(bytes, format.JournalPieceBytes, first,
+            (number, piece) => events.Write(new RowBatch(pieces, number, [piece])));
     }
 
     private byte[] Unpack(IPersistentRepresentation row)

@@ -71,7 +71,7 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
             upgrade();
         _pieces.Clear();
         var (stream, content) = (Prefix + persistenceId, Serializer.ToBinary(snapshot));
-        Store(stream, format.NeedsPieces(content) ? WritePieces(stream, content) : content, log);
+        Store(stream, format.NeedsPieces(content, format.SnapshotPieceBytes) ? WritePieces(stream, content) : content, log);
     }
 
     /// <summary>Whether the latest snapshot, or 0 for none, is this node's. If so, its later ones get higher numbers.</summary>
@@ -84,7 +84,7 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
     /// <summary>Stores a snapshot, and deletes the older ones.</summary>
     protected virtual void Replace(string stream, byte[] stored, IReadOnlyList<Row> pieces, ILoggingAdapter log)
     {
-        snapshots.Write(stream, NextNumber(), format.PayloadOf(stored));
+        snapshots.Write(stream, NextNumber(), format.SnapshotPayloadOf(stored));
         DeleteBelow(stream, _number, log);
     }
 
@@ -124,7 +124,8 @@ internal class PluginSnapshotTable(PluginSnapshots snapshots, ExtendedActorSyste
         var (pieces, first) = (PieceRange.IdOf(stream), NextNumber());
         try
         {
-            return PieceRange.Write(content, first, (number, piece) => snapshots.Write(pieces, _number = number, Keep(pieces, number, piece)));
+            return PieceRange.Write(content, format.SnapshotPieceBytes, first,
+                (number, piece) => snapshots.Write(pieces, _number = number, Keep(pieces, number, piece)));
         }
         catch (IOException)
         {

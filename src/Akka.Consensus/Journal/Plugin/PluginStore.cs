@@ -26,6 +26,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     private readonly PluginSnapshots _latest;
     private readonly PluginJournalTable _journal;
     private readonly PluginSnapshotTable _snapshots;
+    private readonly PluginFormat _format = new();
     private PluginGroup? _group;
 
     private PluginStore(ExtendedActorSystem system, JournalSettings settings, JournalDirectory directory, HighWaterMark mark)
@@ -35,13 +36,14 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         system.Settings.InjectTopLevelFallback(Copy(settings.JournalPluginId, own.JournalId)
             .WithFallback(Copy(settings.SnapshotPluginId, own.SnapshotsId)));
         var prefix = $"{PluginDatabase.Prefix}{settings.Voter}/";
-        var events = _events = new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)), prefix);
+        var events = _events =
+            new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)), prefix);
         _latest = new PluginSnapshots(
             new PluginThread(ISnapshotTable.ThreadName, system, plugins.SnapshotStoreFor(own.SnapshotsId)), prefix);
         var database = PluginDatabase.Of(config.GetConfig(settings.JournalPluginId), system.Settings.Setup);
         if (database.ShowsCancelledCommits)
             _direct = database.OpenTable(prefix, keepsConnection: true, system.Serialization.FindSerializerForType(typeof(byte[])));
-        var (format, journal) = (new PluginFormat(), new PluginJournal(new CommitTimes(), database.ShowsCancelledCommits));
+        var (format, journal) = (_format, new PluginJournal(new CommitTimes(), database.ShowsCancelledCommits));
         var runner = new StatementRunner(events, _latest, format)
         {
             ExecuteDirectly = check => _direct!.Execute((CheckRows)check),
@@ -97,7 +99,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
             store._latest.Latest(PluginOwner.Id);
             store._group = PluginGroup.Find(system.Settings, settings.JournalPluginId);
             store._owner.Claim(store.Name, settings.Voter, mark);
-            PluginChecks.Inspect(system, settings);
+            PluginChecks.Inspect(system, settings, store._format);
             return store;
         }
         catch (Exception failure)

@@ -35,6 +35,19 @@ internal sealed class SqlServerDialect : PluginDialect
           AND i.ignore_dup_key = 0 AND c.key_ordinal > 0
         """;
 
+    // The length is -1 for varbinary(max), and that of a pointer for image.
+    public string ReadPayloadLimit(JournalNames table) => $"""
+        SELECT CAST(max_length AS bigint), CASE is_nullable WHEN 1 THEN 'NULL' ELSE 'NOT NULL' END FROM sys.columns
+        WHERE object_id = OBJECT_ID(N{Literal(NameOf(table))}) AND name = N{Literal(table.Payload)}
+          AND TYPE_NAME(system_type_id) = 'varbinary' AND max_length > 0
+        """;
+
+    public string WidenPayload(JournalNames table, string nullability) =>
+        $"ALTER TABLE {NameOf(table)} ALTER COLUMN {Quote(table.Payload)} varbinary(max) {nullability}";
+
+    public override ShortColumn? FindShortColumn(DbConnection connection, JournalNames table) =>
+        ShortColumnOf(connection, table, ReadPayloadLimit(table), nullability => WidenPayload(table, nullability));
+
     public override string? FindLoss(DbConnection connection, bool assumeDurable)
     {
         if (Text(connection, ReadUpdateability) is "READ_ONLY")

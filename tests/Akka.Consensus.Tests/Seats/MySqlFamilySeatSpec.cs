@@ -1,0 +1,124 @@
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Serialization;
+using Akka.Consensus.Tests.Journal;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Persistence.Sql.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Seats;
+
+/// <summary>Seats on MySQL and MariaDB, which can cut a value off without an error.</summary>
+public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
+{
+    protected override string Provider => "MySqlConnector";
+
+    protected override string Connection { get; } = server.CreateDatabase();
+
+    [Fact]
+    public async Task Short_columns_should_get_pieces_that_fit_and_a_warning_with_the_statement_that_widens_them()
+    {
+        await ShortenAsync("message BLOB NOT NULL", "snapshot VARBINARY(50000)");
+
+        await using (var replica = await StartAsync())
+        {
+            await replica.TokenAsync();
+            await AssertLargeValuesAreKeptAsync(JournalExtension.Get(replica.System));
+            Assert.Equal(
+                ["ALTER TABLE `journal` MODIFY `message` LONGBLOB NOT NULL", "ALTER TABLE `snapshot` MODIFY `snapshot` LONGBLOB NULL"],
+                Widenings(replica));
+            Widenings(replica).ForEach(statement => Execute(statement));
+        }
+
+        var next = await StartAsync();
+        await next.TokenAsync();
+        Assert.Empty(Widenings(next));
+
+        static List<string> Widenings(Replica replica) => [.. replica.Log.SelectMany(line => line.Split("Widen the column: ").Skip(1))];
+    }
+
+    [Fact]
+    public async Task The_store_plugin_should_also_write_pieces_that_fit()
+    {
+        await ShortenAsync("message BLOB NOT NULL", "snapshot BLOB");
+        Configuration.Config tables = "akka.persistence { journal.sql.auto-initialize = off, snapshot-store.sql.auto-initialize = off }";
+        await using var voter = new SoleVoter(Path.Combine(Folder, "voter"), "journal.store = plugin",
+            further: tables.WithFallback(PluginVoterSpec.Plugins(Provider, Connection)));
+
+        await AssertLargeValuesAreKeptAsync(JournalExtension.Get(voter.System));
+    }
+
+    [Fact]
+    public async Task A_row_that_cannot_be_split_and_does_not_fit_should_not_be_written()
+    {
+        await ShortenAsync("message TINYBLOB NOT NULL", "snapshot BLOB");
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var events = replica.Keeper.Plugins.OpenEvents("writer");
+        var insert = new Core.Seats.InsertRows(new Core.Seats.RowBatch("whole", 1, [new byte[256]]));
+
+        replica.Keeper.RunnerFor(events).Run([insert]);
+
+        events.Thread.Close();
+        Assert.Contains("holds only 255 bytes", insert.Failure, StringComparison.Ordinal);
+        Assert.Equal(0L, Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%/whole'"));
+    }
+
+    public override async Task DisposeAsync()
+    {
+        await base.DisposeAsync();
+        Execute("SET GLOBAL sql_mode = DEFAULT");
+    }
+
+    protected override object? Execute(string sql) => MySqlFamilyServer.Execute(Connection, sql);
+
+    protected override void RefuseInserts() =>
+        Execute("CREATE TRIGGER refuse BEFORE INSERT ON journal FOR EACH ROW SIGNAL SQLSTATE '45000'");
+
+    protected override void AllowInserts() => Execute("DROP TRIGGER refuse");
+
+    private static Task<Done> AssertLargeValuesAreKeptAsync(JournalExtension store) => store.Journal.Thread.RunAsync(() =>
+    {
+        var snapshot = SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes: 1);
+        var row = snapshot.State.ToArray();
+
+        store.Journal.Write([new Persistent(new StoredRow(row), 1, "some-role")]);
+        store.Snapshots.Save("other", snapshot, NoLogger.Instance);
+
+        var read = Assert.Single(store.Journal.Read("some-role", from: 1, to: 1, max: 1));
+        Assert.True(((StoredRow)read.Payload).Bytes.AsSpan().SequenceEqual(row), "The row was cut off.");
+        Assert.True(store.Snapshots.Load("other", NoLogger.Instance) is { IsWhole: true }, "The snapshot was cut off.");
+        return Done.Instance;
+    });
+
+    /// <summary>Leaves empty tables with these columns, on a server that is not strict.</summary>
+    private async Task ShortenAsync(string message, string snapshot)
+    {
+        await (await StartAsync()).DisposeAsync();
+        Execute($"TRUNCATE journal; TRUNCATE snapshot; ALTER TABLE journal MODIFY {message}; ALTER TABLE snapshot MODIFY {snapshot}");
+
+        // A pooled connection would keep its mode.
+        Execute("SET GLOBAL sql_mode = ''");
+        await MySqlConnector.MySqlConnection.ClearAllPoolsAsync();
+    }
+}
+
+[Trait("Tier", "long")]
+public sealed class MariaDbSeatSpec(MariaDbServer server) : MySqlFamilySeatSpec(server), IClassFixture<MariaDbServer>
+{
+    protected override bool CreatesTables => false;
+}
+
+[Trait("Tier", "long")]
+public sealed class MySqlSeatSpec(MySqlServer server) : MySqlFamilySeatSpec(server), IClassFixture<MySqlServer>
+{
+    [Fact]
+    public async Task A_connection_string_with_which_the_plugin_cannot_create_its_tables_should_end_the_start()
+    {
+        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(
+            () => StartAsync(persistence: akka => akka.WithSqlPersistence($"{Connection};Allow User Variables=false", Provider)));
+
+        Assert.Contains("Allow User Variables=true", refusal.Message, StringComparison.Ordinal);
+    }
+}
