@@ -45,6 +45,10 @@ jobs:
           conda create --yes --prefix "$RUNNER_TEMP/tools" --override-channels --channel conda-forge \
             actionlint etcd kubernetes-client kubernetes-helm kubernetes-server
           echo "$RUNNER_TEMP/tools/bin" >> "$GITHUB_PATH"
+      - if: matrix.part == 'mysql'
+        run: |
+          conda create --yes --prefix "$RUNNER_TEMP/mysql" --override-channels --channel conda-forge mysql-server
+          echo "$RUNNER_TEMP/mysql/bin" >> "$GITHUB_PATH"
       - if: matrix.part == 'chart'
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends prometheus
       - if: matrix.part == 'wine'
