@@ -20,7 +20,7 @@ internal enum LossPhase
 /// <param name="Phase">How far the group has dealt with it.</param>
 internal sealed record DataLoss(long NoticedIn, long IntactIn, LossPhase Phase)
 {
-    /// <summary>Whether old rows were missing. Otherwise the newest were.</summary>
+    /// <summary>Whether a clean-up job is the likely cause, rather than a failover or a restore.</summary>
     public bool IsDeletion { get; init; }
 
     /// <summary>The row that gave up the lost commits, of this loss or of an earlier one that is not cleared; 0 for none.</summary>

@@ -46,14 +46,14 @@ internal class LossResponse(long process, SeatSettings settings, SeatView view, 
         };
     }
 
-    /// <summary>A deletion takes no journal back to an earlier state, so it needs no decision.</summary>
+    /// <summary>A successor notices that old rows are missing, and does not vote. So their deletion needs no decision.</summary>
     private static SeatTable Record(SeatTable table, LossCause cause, long intactIn, NodeStatus node)
     {
         if (table.Loss is { Phase: not LossPhase.Over })
             return table;
-        var loss = new DataLoss(table.Next, intactIn, cause == LossCause.Deletion ? LossPhase.Over : LossPhase.Open)
+        var loss = new DataLoss(table.Next, intactIn, cause == LossCause.OldRowsDeleted ? LossPhase.Over : LossPhase.Open)
         {
-            IsDeletion = cause == LossCause.Deletion,
+            IsDeletion = cause != LossCause.LostCommits,
             RolledBackIn = table.Loss?.RolledBackIn ?? 0,
             LongestSession = node.LongestSession,
             UnixTime = node.UnixTime,

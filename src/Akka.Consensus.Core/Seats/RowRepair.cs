@@ -8,8 +8,11 @@ internal enum LossCause
     /// <summary>The newest rows are missing, as after a failover or a restore.</summary>
     LostCommits,
 
-    /// <summary>Old rows are missing, as after a clean-up job.</summary>
-    Deletion,
+    /// <summary>Old rows are missing, as after a clean-up job. No stream has returned to an earlier state.</summary>
+    OldRowsDeleted,
+
+    /// <summary>A stream has no rows left. A clean-up job is the likely cause, but lost commits can look the same.</summary>
+    StreamEmptied,
 }
 
 /// <summary>Rule 10: finds out whether the database still has the rows of a seat, and writes missing ones again.</summary>
@@ -23,6 +26,7 @@ internal class RowRepair(SeatSettings settings, SeatView view)
     private const int MaxBatchBytes = 2 * 1024 * 1024;
 
     private TimeSpan _auditAt = TimeSpan.MinValue;
+    private long _lastRecord;
 
     public RowCopy Journal { get; } = new();
 
@@ -45,7 +49,12 @@ internal class RowRepair(SeatSettings settings, SeatView view)
     public void Observe(List<RowRange> tails)
     {
         IsIncomplete |= tails.Exists(Journal.Lacks);
-        if (!IsIncomplete)
+
+        // Only an audit shows whether a loss that another process has recorded includes a snapshot or old rows of this one.
+        var recordedIn = view.Table.Loss?.NoticedIn ?? 0;
+        if (recordedIn > _lastRecord)
+            (_lastRecord, _auditAt) = (recordedIn, TimeSpan.MinValue);
+        if (!IsIncomplete && recordedIn <= IntactIn)
             IntactIn = view.Table.Number;
     }
 
@@ -54,7 +63,7 @@ internal class RowRepair(SeatSettings settings, SeatView view)
     {
         if (!IsAuditDue)
             yield break;
-        var (rows, snapshots) = (Journal.Whole(), Snapshots.Whole());
+        var (rows, snapshots, begunIn) = (Journal.Whole(), Snapshots.Whole(), view.Table.Number);
         var older = rows.ConvertAll(range => new RowRange(range.Stream, 1, range.Last));
         _auditAt = view.Now + settings.Patience;
         foreach (var statement in outcome.Sequence(_ => rows.Count == 0 ? [] : verify([.. rows, .. older], outcome),
@@ -65,14 +74,19 @@ internal class RowRepair(SeatSettings settings, SeatView view)
 
         // A deletion of the former holder may arrive late.
         rows.ForEach(range => Journal.Forget(range.Stream, range.Trimmed));
-        if (rows.Exists(Journal.Lacks) || snapshots.Exists(Snapshots.Lacks))
+        var lacksSnapshot = snapshots.Exists(Snapshots.Lacks);
+        if (lacksSnapshot || rows.Exists(Journal.Lacks))
         {
-            var endsEarly = rows.Zip(older).Any(of => of.First.Highest < of.First.Last && of.Second.Count > 0);
-            (IsIncomplete, Cause) = (true, Cause ?? (endsEarly ? LossCause.LostCommits : LossCause.Deletion));
+            var endingEarly = older.Where((_, i) => rows[i].Highest < rows[i].Last).ToList();
+            IsIncomplete = true;
+            Cause ??= endingEarly.Exists(range => range.Count > 0) ? LossCause.LostCommits
+                : lacksSnapshot || endingEarly.Count > 0 ? LossCause.StreamEmptied
+                : LossCause.OldRowsDeleted;
         }
         else if (!rows.Exists(Journal.IsOutdated) && !snapshots.Exists(Snapshots.IsOutdated))
         {
-            (IsIncomplete, Cause, _auditAt) = (false, null, view.Now + settings.AuditInterval);
+            (IsIncomplete, Cause, IntactIn) = (false, null, Math.Max(IntactIn, begunIn));
+            _auditAt = _lastRecord > begunIn ? TimeSpan.MinValue : view.Now + settings.AuditInterval;
         }
     }
 

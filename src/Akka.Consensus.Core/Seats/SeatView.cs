@@ -136,7 +136,7 @@ internal class SeatView(SeatSettings settings)
 
         // Otherwise another statement has found a later row in the meantime.
         if (Table.Number == known.Number)
-            Setback = check.Number == 0 ? LossCause.Deletion : LossCause.LostCommits;
+            Setback = check.Number == 0 ? LossCause.StreamEmptied : LossCause.LostCommits;
     }
 
     private SeatTable? Parse(CheckSeats check, Outcome outcome)

@@ -155,8 +155,9 @@ public sealed class SeatHolderSpec
     public void An_operator_should_clear_only_the_loss_that_the_setting_names(int offset, bool isCleared)
     {
         TakeSpareSeat();
-        _content = _content.With(SeatTable.Stream, StoredStream.Empty);
-        Poll(TimeSpan.FromSeconds(2));
+        Write(1, 2);
+        _content = _content.With("log", _content["log"].KeepNewest(rows: 1, deletesSnapshots: false));
+        Poll(Settings.AuditInterval + TimeSpan.FromSeconds(2));
 
         _holder.Node = NodeStatus.Starting with { ClearedLoss = Table.Loss!.NoticedIn + offset };
         Poll(TimeSpan.FromSeconds(2));

@@ -55,7 +55,7 @@ public sealed class SeatInvariantsSpec
         var journal = new SeatJournal(holder, Settings.Commits);
 
         ShouldFail("before its seat is taken", () => _ = journal.Write([new RowBatch("log", 1, [[1]])], new Outcome()).First());
-        ShouldFail("before its seat is taken", () => _ = journal.Save("log", [1], new Outcome()).First());
+        ShouldFail("before its seat is taken", () => _ = journal.Save("log", [1], pieces: [], new Outcome()).First());
     }
 
     private static Seat NewSeat(int index) => Seat.Create(index, generation: 0, Other, row: 1);

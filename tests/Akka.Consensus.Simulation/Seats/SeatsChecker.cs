@@ -83,7 +83,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         }
         else if (statement is StoreSnapshot or DeleteOlderSnapshots)
         {
-            foreach (var seat in Table.Seats.Where(seat => AgeOf(seat, replicas.Database.Content) < AgeOf(seat, before)))
+            foreach (var seat in Table.Seats.Where(seat => AgeOf(seat, before) >= History.Snapshots.GetValueOrDefault(seat.Id)))
                 CheckSnapshot(seat, AgeOf(seat, replicas.Database.Content));
         }
     }

@@ -136,6 +136,9 @@ internal sealed class SeatsRun
             losses.GoBackTo(earlier);
         else
             losses.Delete();
+
+        // A row may count whose confirmation was just on its way.
+        World.Pass(Second);
         if (!Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired) || !Scale(0) || !Scale(3) || !Scale(0))
             return;
         losses.DeleteTable();

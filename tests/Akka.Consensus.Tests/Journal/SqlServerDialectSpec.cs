@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.Plugin;
 using Microsoft.SqlServer.TransactSql.ScriptDom;
 using Xunit;
@@ -16,6 +17,9 @@ public sealed class SqlServerDialectSpec
     public void Each_statement_should_parse_from_SQL_Server_2014_on_and_in_Azure(string? schema, string name)
     {
         var table = new JournalNames(schema, name, "PersistenceID", "SequenceNr", "Payload");
+        var (range, update) = (RowRange.After("log", 7), new CommitTimes().Update("log", 7));
+        var journal = new CheckStatement(Dialect, table with { Deleted = "IsDeleted" }, "prefix");
+        var snapshots = new CheckStatement(Dialect, table, "prefix");
         string[] statements =
         [
             SqlServerDialect.ReadUpdateability,
@@ -27,6 +31,10 @@ public sealed class SqlServerDialectSpec
             Dialect.ListUniqueColumns(table),
             Dialect.ListIds(table),
             Dialect.CreateUniqueIndex(table),
+            journal.TextOf(new CheckSeats([range, range])),
+            journal.TextOf(new CheckSeats([]) { Update = update }),
+            journal.TextOf(new CheckSeats([range]) { Update = update }),
+            snapshots.TextOf(new CheckSnapshots([range]) { Update = update }),
             Dialect.ReadPayloadLimit(table),
             Dialect.WidenPayload(table, "NOT NULL"),
         ];

@@ -96,7 +96,6 @@ public abstract class SeatSpec : TestBed
         {
             Assert.True(await next.TokenAsync() > token);
             await UntilAsync(async () => (await ProblemsAsync(next)).Contains($"cleared-loss = {number}.", StringComparison.Ordinal));
-            Assert.Contains("has lost commits", (await next.CheckAsync(SessionHealthCheck.Name)).Description, StringComparison.Ordinal);
         }
 
         var cleared = await StartAsync($"seats.cleared-loss = {number}");

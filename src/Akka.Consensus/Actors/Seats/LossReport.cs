@@ -18,9 +18,9 @@ internal static class LossReport
                 + "Replicate synchronously.";
         var result = loss switch
         {
-            { RolledBackIn: > 0 } => "Too few voters had the lost commits in memory, so locks, registers, maps and transactions have "
-                + "returned to an earlier state. Check the data that depends on them.",
-            { Phase: LossPhase.Open } => "The group checks whether a majority of its voters still has them in memory.",
+            { RolledBackIn: > 0 } => "Too few voters had the lost rows in memory, so locks, registers, maps and transactions may "
+                + "have returned to an earlier state. Check the data that depends on them.",
+            { Phase: LossPhase.Open } => "The group checks whether a majority of its voters still has the lost rows in memory.",
             _ => "The running replicas write their rows again from memory. Your application's own events may be affected too.",
         };
         return $"{found} {result} To clear this report, start a replica with akka.consensus.seats.cleared-loss = {loss.NoticedIn}.";

@@ -32,7 +32,9 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
 
     public string? Notice => null;
 
-    public string? Problem => _rows.Problem ?? Keeper.Problem ?? Keeper.RecordedLoss;
+    /// <summary>Includes a loss of rows only if it was not repaired.</summary>
+    public string? Problem => _rows.Problem ?? Keeper.Problem
+        ?? (Keeper.Read(holder => holder.View.Table.Loss) is { RolledBackIn: > 0 } ? Keeper.RecordedLoss : null);
 
     public JournalHold Hold => Keeper.Hold;
 

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Globalization;
-using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
 
 namespace Akka.Consensus.Journal.Plugin;
@@ -8,9 +7,8 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <summary>The SQL of a <see cref="CheckRows"/> on one of the plugin's tables. It takes one round trip. Immutable.</summary>
 /// <param name="dialect">The kind of database.</param>
 /// <param name="table">The table.</param>
-/// <param name="columns">Its further columns.</param>
 /// <param name="prefix">Precedes each persistence id.</param>
-internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, CheckedColumns columns, string prefix)
+internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, string prefix)
 {
     private readonly string _table = dialect.NameOf(table);
     private readonly string _id = dialect.Quote(table.PersistenceId);
@@ -25,7 +23,7 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
         [
             check is CheckSeats ? last : "NULL",
             check is CheckSeats { Update: not null }
-                ? $"(SELECT {dialect.Quote(columns.Content)} FROM {_table} WHERE {_id} = @seats AND {_number} = {last})"
+                ? $"(SELECT {dialect.Quote(table.Payload)} FROM {_table} WHERE {_id} = @seats AND {_number} = {last})"
                 : "NULL",
             dialect.HasStandby,
             .. check.Ranges.Select((_, i) => $"r{i}.live, r{i}.highest, r{i}.trimmed"),
@@ -36,7 +34,7 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
 
         // MySQL and SQL Server do not log an update that changes nothing. The snapshots' column has no type that all mappings share, but
         // their update matters only on PostgreSQL. A row's time moves by 100 ns.
-        var (created, row) = (dialect.Quote(columns.Created), Invariant($"{_id} = @updated AND {_number} = {update.Number}"));
+        var (created, row) = (dialect.Quote(table.Created), Invariant($"{_id} = @updated AND {_number} = {update.Number}"));
         return dialect.UpdateAndSelect(_table, $"{created} = {created}{(check is CheckSnapshots ? "" : " + 1")}", row, query);
     }
 
@@ -46,7 +44,7 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
             yield return ("@seats", prefix + SeatTable.Stream);
         if (check.Update is { } update)
             yield return ("@updated", prefix + update.Stream);
-        if (check.Ranges.Count > 0 && columns.Deleted is not null)
+        if (check.Ranges.Count > 0 && table.Deleted is not null)
             yield return ("@deleted", true);
         for (var i = 0; i < check.Ranges.Count; i++)
             yield return ($"@stream{i}", prefix + check.Ranges[i].Stream);
@@ -72,31 +70,11 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
 
     private string Count(RowRange range, int i)
     {
-        var isDeleted = columns.Deleted is { } deleted ? $"{dialect.Quote(deleted)} = @deleted" : "1 = 0";
+        var isDeleted = table.Deleted is { } deleted ? $"{dialect.Quote(deleted)} = @deleted" : "1 = 0";
         return Invariant($"""
             (SELECT SUM(CASE WHEN {isDeleted} THEN 0 ELSE 1 END) AS live, MAX({_number}) AS highest,
               MAX(CASE WHEN {isDeleted} THEN {_number} ELSE 0 END) AS trimmed
             FROM {_table} WHERE {_id} = @stream{i} AND {_number} BETWEEN {range.First} AND {range.Last}) r{i}
             """);
-    }
-}
-
-/// <summary>The columns that a <see cref="CheckStatement"/> needs beside the key, unquoted.</summary>
-/// <param name="Created">The row's time.</param>
-/// <param name="Content">Its payload.</param>
-/// <param name="Deleted">Marks the last row of a deletion; null in the table of snapshots.</param>
-internal sealed record CheckedColumns(string Created, string Content, string? Deleted)
-{
-    /// <param name="plugin">The journal's or the snapshot store's section, with its defaults.</param>
-    public static (JournalNames Table, CheckedColumns Columns) Of(Config plugin)
-    {
-        var name = plugin.GetString("table-compatibility-mode") ?? plugin.GetString("table-mapping");
-        var mapping = plugin.GetConfig(name).WithFallback(plugin.GetConfig("default"));
-        var kind = mapping.HasPath("journal") ? "journal" : "snapshot";
-        var schema = mapping.GetString("schema-name") is { Length: > 0 } given ? given : null;
-        return (new JournalNames(schema, mapping.GetString($"{kind}.table-name"), Column("persistence-id"), Column("sequence-number")),
-            kind == "journal" ? new(Column("created"), Column("message"), Column("deleted")) : new(Column("created"), Column(kind), null));
-
-        string Column(string key) => mapping.GetString($"{kind}.columns.{key}");
     }
 }

@@ -5,6 +5,12 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <summary>The names of the plugin's journal table, or of its snapshot table, unquoted.</summary>
 internal sealed record JournalNames(string? Schema, string Table, string PersistenceId, string SequenceNumber, string Payload)
 {
+    /// <summary>The column with a row's time.</summary>
+    public string Created { get; init; } = "created";
+
+    /// <summary>The column that marks the last row of a deletion; null in the snapshot table.</summary>
+    public string? Deleted { get; init; }
+
     /// <param name="plugin">The journal's section with its defaults.</param>
     public static JournalNames Of(Config plugin) =>
         Of(plugin, plugin.GetString("table-compatibility-mode") ?? plugin.GetString("table-mapping"), "journal", "message");
@@ -17,7 +23,11 @@ internal sealed record JournalNames(string? Schema, string Table, string Persist
         var mapping = plugin.GetConfig(name)?.WithFallback(plugin.GetConfig("default"))
             ?? throw new ConsensusConfigurationException($"The {table} plugin's table-mapping is '{name}', but it has no such section.");
         return new JournalNames(mapping.GetString("schema-name") is { Length: > 0 } schema ? schema : null,
-            mapping.GetString($"{table}.table-name"), Column("persistence-id"), Column("sequence-number"), Column(payload));
+            mapping.GetString($"{table}.table-name"), Column("persistence-id"), Column("sequence-number"), Column(payload))
+        {
+            Created = Column("created"),
+            Deleted = table == "journal" ? Column("deleted") : null,
+        };
 
         string Column(string key) => mapping.GetString($"{table}.columns.{key}");
     }

@@ -28,6 +28,8 @@ internal sealed class PluginDatabase
     /// <summary>Whether the provider is one whose database can be asked.</summary>
     public bool IsKnown => _dialect is not null;
 
+    private JournalNames Names => _connector.IsJournal ? JournalNames.Of(_connector.Settings) : JournalNames.OfSnapshots(_connector.Settings);
+
     private PluginDialect Dialect => _dialect ?? throw new ConsensusConfigurationException(
         $"The provider-name of {Owner} is '{_connector.Provider}'. A voter needs PostgreSQL, SqlServer, MySql, MySqlConnector "
         + "or SQLite.MS, because it cannot tell whether other databases sync each commit.");
@@ -97,8 +99,7 @@ internal sealed class PluginDatabase
     {
         // A pooled connection could be the last one of a small pool, or return to a former primary.
         var own = _connector.ConnectionString is { } given ? $"{Dialect.Adapt(given)};{Dialect.VoterPool};Pooling=false" : null;
-        var (table, columns) = CheckedColumns.Of(_connector.Settings);
-        return new DirectTable(_connector, own, new CheckStatement(Dialect, table, columns, prefix))
+        return new DirectTable(_connector, own, new CheckStatement(Dialect, Names, prefix))
         {
             KeepsConnection = keepsConnection,
             Deserialize = serializer.FromBinary<byte[]>,
@@ -130,7 +131,7 @@ internal sealed class PluginDatabase
     {
         if (!IsKnown)
             return null;
-        var table = _connector.IsJournal ? JournalNames.Of(_connector.Settings) : JournalNames.OfSnapshots(_connector.Settings);
+        var table = Names;
         return Use(connection => Dialect.FindShortColumn(connection, table));
     }
 

@@ -109,6 +109,9 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
             losses.GoBackTo(earlier);
         else
             losses.Delete();
+
+        // A row may count whose confirmation was just on its way.
+        World.Pass(Second);
         Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired);
         Settle(SettleTime);
         replicas.Proofs.AddRange(replicas.Processes.Select(process => process.Id));
