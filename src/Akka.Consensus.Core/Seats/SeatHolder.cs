@@ -159,9 +159,11 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     private IEnumerable<Statement> Refresh(Outcome outcome)
     {
         var tails = repair.Journal.Tails();
-        foreach (var statement in view.IsDue ? [] : view.Poll(tails, outcome))
+        var isDue = view.IsDueAt(view.Now + Interval);
+        foreach (var statement in isDue ? [] : view.Poll(tails, outcome))
             yield return statement;
-        foreach (var statement in !outcome.HasFailed && (view.IsDue || tails.Exists(repair.Journal.Lacks)) ? Verify([], outcome) : [])
+        isDue = isDue || view.IsDueAt(view.Now) || tails.Exists(repair.Journal.Lacks);
+        foreach (var statement in isDue && !outcome.HasFailed ? Verify([], outcome) : [])
             yield return statement;
     }
 

@@ -21,10 +21,6 @@ internal class SeatView(SeatSettings settings)
     /// <summary>Whether no statement has failed since the primary's last answer.</summary>
     public bool IsConnected { get; private set; }
 
-    /// <summary>Whether <see cref="Poll"/> is not enough. A standby may hide a change, so the primary is asked now and then.</summary>
-    public bool IsDue =>
-        !IsConnected || _mayHaveChanged || Setback is not null || Now + settings.PollInterval - CurrentAt >= settings.RenewInterval;
-
     /// <inheritdoc cref="CheckRows.HasStandby"/>
     public bool HasStandby { get; private set; }
 
@@ -48,6 +44,9 @@ internal class SeatView(SeatSettings settings)
     /// the database of which this one is a copy.
     /// </summary>
     public bool IsRecent(long row) => row > _firstNumber;
+
+    /// <summary>Whether <see cref="Poll"/> is not enough at a time. A standby may hide a change, so the primary is asked regularly.</summary>
+    public bool IsDueAt(TimeSpan time) => !IsConnected || _mayHaveChanged || Setback is not null || time - CurrentAt >= settings.RenewInterval;
 
     /// <summary>Whether the other processes have had time to answer since a moment, as far as this one had the database itself.</summary>
     public bool HasWaited(TimeSpan? since) => Now - since >= settings.Patience && Now - _connectedSince >= settings.Patience;
