@@ -27,6 +27,7 @@ internal class RowRepair(SeatSettings settings, SeatView view)
 
     private TimeSpan _auditAt = TimeSpan.MinValue;
     private long _lastRecord;
+    private List<RowRange> _lostSnapshots = [];
 
     public RowCopy Journal { get; } = new();
 
@@ -74,13 +75,13 @@ internal class RowRepair(SeatSettings settings, SeatView view)
 
         // A deletion of the former holder may arrive late.
         rows.ForEach(range => Journal.Forget(range.Stream, range.Trimmed));
-        var lacksSnapshot = snapshots.Exists(Snapshots.Lacks);
-        if (lacksSnapshot || rows.Exists(Journal.Lacks))
+        _lostSnapshots = snapshots.FindAll(Snapshots.Lacks);
+        if (_lostSnapshots.Count > 0 || rows.Exists(Journal.Lacks))
         {
             var endingEarly = older.Where((_, i) => rows[i].Highest < rows[i].Last).ToList();
             IsIncomplete = true;
             Cause ??= endingEarly.Exists(range => range.Count > 0) ? LossCause.LostCommits
-                : lacksSnapshot || endingEarly.Count > 0 ? LossCause.StreamEmptied
+                : _lostSnapshots.Count > 0 || endingEarly.Count > 0 ? LossCause.StreamEmptied
                 : LossCause.OldRowsDeleted;
         }
         else if (!rows.Exists(Journal.IsOutdated) && !snapshots.Exists(Snapshots.IsOutdated))
@@ -93,9 +94,9 @@ internal class RowRepair(SeatSettings settings, SeatView view)
     /// <summary>Writes the missing rows. They count again when the next audit has found them.</summary>
     public IEnumerable<Statement> Rewrite(Verification verify, Outcome outcome)
     {
-        // A checkpoint of the log may depend on the snapshot.
-        var snapshots = Snapshots.Whole().SelectMany(range => Snapshots.Read(range.Stream, range.First, range.Last)).OrderBy(s => s.Number);
-        foreach (var snapshot in snapshots.ToList())
+        // A checkpoint of the log may depend on the snapshot. One that exists is left alone, because Akka deletes it if its save fails.
+        var snapshots = _lostSnapshots.SelectMany(range => Snapshots.Read(range.Stream, range.First, range.Last));
+        foreach (var snapshot in snapshots.OrderBy(row => row.Number).ToList())
         {
             var store = new StoreSnapshot(snapshot.Stream, snapshot.Number, snapshot.Content);
             yield return store;

@@ -9,6 +9,7 @@ internal class SeatView(SeatSettings settings)
     public const int KeptRows = 32;
 
     private readonly Dictionary<int, (long Row, TimeSpan Since)> _challenges = [];
+    private byte[] _row = [];
     private long? _firstNumber;
     private TimeSpan _connectedSince;
     private bool _mayHaveChanged;
@@ -97,7 +98,7 @@ internal class SeatView(SeatSettings settings)
     /// <param name="own">A row to update in place of the table's, for which all processes would queue.</param>
     public IEnumerable<Statement> Verify(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
     {
-        var known = Table;
+        var (known, knownRow) = (Table, _row);
         var check = NewCheck(ranges, own ?? settings.Commits.Update(SeatTable.Stream, known.Number));
         yield return check;
 
@@ -108,7 +109,7 @@ internal class SeatView(SeatSettings settings)
             IsConnected = false;
         else if (!IsCommitted(check))
             outcome.Failure = "The table of seats has changed while it was read.";
-        else if (IsOlder(check, known))
+        else if (check.Number < known.Number || (check.Number == known.Number && check.Row?.SequenceEqual(knownRow) == false))
             FallBehind(check, known, outcome);
         else if (Parse(check, outcome) is { } table)
             Observe(table, check);
@@ -125,9 +126,6 @@ internal class SeatView(SeatSettings settings)
 
     /// <summary>An empty table has no row to update.</summary>
     protected virtual bool IsCommitted(CheckSeats check) => check.HasUpdated || check.Number == 0;
-
-    private static bool IsOlder(CheckSeats check, SeatTable known) =>
-        check.Number < known.Number || (check.Number == known.Number && check.Row?.SequenceEqual(known.ToRow()) == false);
 
     private void FallBehind(CheckSeats check, SeatTable known, Outcome outcome)
     {
@@ -167,7 +165,9 @@ internal class SeatView(SeatSettings settings)
         (CurrentAt, Setback, _mayHaveChanged) = (check.SentAt > CurrentAt ? check.SentAt : CurrentAt, null, false);
         if (!IsConnected)
             (IsConnected, _connectedSince) = (true, Now);
-        (Table, HasStandby) = (table, check.HasStandby);
+        if (table.Number > Table.Number)
+            (Table, _row) = (table, check.Row!);
+        HasStandby = check.HasStandby;
         foreach (var seat in table.Seats.Where(seat => seat.ChallengedIn != 0 && RemainingWait(seat) is null))
             _challenges[seat.Index] = (seat.ChallengedIn, Now - seat.Waited);
     }

@@ -155,8 +155,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         (replicas.IsSuspended, token) = (false, group.Seen.Token);
         lockUser.Start();
         Demand(Serves, TakeoverTime + SettleTime, () => group.Seen.Token != token);
-        var survivors = replicas.Processes.FindAll(process => process.IsUp && process.Holder.Seat?.TakenIn < replicas.Checker.Table.Loss!.NoticedIn);
-        if (survivors.Count > 0)
+        if (replicas.Processes.Exists(process => process.IsActive && process.Holder.Seat!.TakenIn < replicas.Checker.Table.Loss!.NoticedIn))
             World.Violate(Survivors, Describe());
         World.Probes.Hit(JointProbe.LockWasGrantedAfterARollback);
     }
