@@ -3,7 +3,6 @@ using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;

@@ -28,6 +28,9 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
 
         server.Execute(_database, $"GRANT CREATE ON SCHEMA public TO {user}");
         plugins.Prepare();
+
+        server.Execute(_database, $"REVOKE CREATE ON SCHEMA public FROM {user}; REVOKE SELECT ON snapshot FROM {user}");
+        Assert.Contains("denied for table snapshot", Assert.Throws<IOException>(plugins.Prepare).Message, StringComparison.Ordinal);
     }
 
     [Theory]

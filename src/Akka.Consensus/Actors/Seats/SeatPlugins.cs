@@ -141,7 +141,16 @@ internal sealed class SeatPlugins : IDisposable
         }
         catch (Exception missing) when (missing is JournalException or IOException && section.GetBoolean("auto-initialize", true))
         {
-            initialize();
+            try
+            {
+                initialize();
+            }
+            catch (IOException failure)
+            {
+                // The table may exist, and lack only an index or a right.
+                throw new IOException($"{failure.Message} {missing.Message}", failure);
+            }
+
             require();
         }
     }

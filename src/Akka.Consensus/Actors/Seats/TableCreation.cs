@@ -5,22 +5,8 @@ using Akka.Event;
 namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>Waits for a plugin to create its tables. If that fails, the plugin only logs the cause, and never answers.</summary>
-internal sealed class TableCreation : ReceiveActor
+internal static class TableCreation
 {
-    // Replicas that start together race to create the same table. The loser's plugin succeeds after its restart.
-    private const int Attempts = 3;
-
-    // The plugin logs a failure, and so does its supervisor.
-    private const int ErrorsPerAttempt = 2;
-
-    private int _errors;
-
-    public TableCreation(TaskCompletionSource<Exception> failed) => Receive<Error>(error =>
-    {
-        if (error.Cause is { } cause && ++_errors >= Attempts * ErrorsPerAttempt)
-            failed.TrySetResult(cause);
-    });
-
     /// <param name="system">Logs errors. It is terminated, because a failing plugin would repeat its statements without a pause.</param>
     /// <param name="owner">The plugin, for messages.</param>
     /// <param name="start">Starts the plugin.</param>
@@ -34,7 +20,7 @@ internal sealed class TableCreation : ReceiveActor
         try
         {
             var failed = new TaskCompletionSource<Exception>();
-            system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new TableCreation(failed))), typeof(Error));
+            system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(failed))), typeof(Error));
             thread = new PluginThread("akka.consensus.seat-check", system, start());
             var asked = thread.RunAsync(() =>
             {
@@ -59,5 +45,22 @@ internal sealed class TableCreation : ReceiveActor
         return words.Contains("Allow User Variables", StringComparison.Ordinal)
             ? new ConsensusConfigurationException($"{problem} The plugin's auto-initialize needs that option.")
             : new IOException($"{problem} Correct that, or create the tables yourself and turn off the plugin's auto-initialize.", failure);
+    }
+
+    private sealed class Listener : ReceiveActor
+    {
+        // Replicas that start together race to create the same table. The loser's plugin succeeds after its restart.
+        private const int Attempts = 3;
+
+        // The plugin logs a failure, and so does its supervisor.
+        private const int ErrorsPerAttempt = 2;
+
+        private int _errors;
+
+        public Listener(TaskCompletionSource<Exception> failed) => Receive<Error>(error =>
+        {
+            if (error.Cause is { } cause && ++_errors >= Attempts * ErrorsPerAttempt)
+                failed.TrySetResult(cause);
+        });
     }
 }

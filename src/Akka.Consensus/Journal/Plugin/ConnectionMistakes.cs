@@ -51,7 +51,8 @@ internal static class ConnectionMistakes
         var secrets = options.Where((option, i) => IsPassword(option) || !HasPlainKey(option) || (i > 0 && IsPassword(options[i - 1])));
         return secrets.SelectMany(option => Split(option, '=')).Any(part => words.Contains(part, StringComparison.OrdinalIgnoreCase));
 
-        static string[] Split(string text, char at) => text.Split(at, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        static string[] Split(string text, char at) =>
+            text.Split(at, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
         static bool IsPassword(string option) =>
             Array.Exists(["password", "pwd", "psw"], key => option.Contains(key, StringComparison.OrdinalIgnoreCase));

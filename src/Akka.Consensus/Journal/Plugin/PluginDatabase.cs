@@ -68,8 +68,8 @@ internal sealed class PluginDatabase
         var table = JournalNames.Of(_connector.Settings);
         if (Use(connection => connection.Query(Dialect.FindTable(table))) is null)
         {
-            throw new IOException($"The table {Dialect.NameOf(table)} of {Owner} does not exist, or this user may not see it. "
-                + "Create it, or turn on the plugin's auto-initialize.");
+            throw new IOException($"The table {Dialect.NameOf(table)} of {Owner} does not exist, or this user may not see it."
+                + (_connector.Settings.GetBoolean("auto-initialize") ? "" : " Create it, or turn on the plugin's auto-initialize."));
         }
 
         if (Use(connection => FindFault(connection, table)) is { } problem)

@@ -150,7 +150,8 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         Persistence.Persistence.Instance.Apply(system);
         var (journal, snapshots) = PluginSections.Of(system.Settings.Config, settings);
         PluginChecks.Require(system.Settings.Config, journal, PluginSections.JournalClass, "journal-plugin-id", settings.AssumeDurable);
-        PluginChecks.Require(system.Settings.Config, snapshots, PluginSections.SnapshotsClass, "snapshot-plugin-id", settings.AssumeDurable);
+        PluginChecks.Require(system.Settings.Config, snapshots, PluginSections.SnapshotsClass, "snapshot-plugin-id",
+            settings.AssumeDurable);
         return settings with { JournalPluginId = journal, SnapshotPluginId = snapshots };
     }
 
