@@ -89,7 +89,7 @@ internal abstract class PluginDialect
     /// <param name="readLimit">A query for the payload column's capacity and nullability. It has no row if there is no limit.</param>
     /// <param name="widen">The statement that removes the limit, given the nullability.</param>
     protected ShortColumn? ShortColumnOf(DbConnection connection, JournalNames table, string readLimit, Func<string, string> widen) =>
-        connection.Rows<long, string>(readLimit) is [(< PieceRange.PieceBytes and var capacity, var nullability)]
+        connection.Rows<long, string>(readLimit) is [var (capacity, nullability)] && capacity < PieceRange.PieceBytes
             ? new ShortColumn($"{Quote(table.Payload)} of the table {NameOf(table)}", (int)capacity, widen(nullability))
             : null;
 
