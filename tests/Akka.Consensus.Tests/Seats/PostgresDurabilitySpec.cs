@@ -48,6 +48,21 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
     }
 
     [Fact]
+    public async Task The_store_postgresql_should_warn_of_asynchronous_standbys_and_accept_a_server_that_is_vouched_for()
+    {
+        var settings = new JournalSettings(JournalSettings.PostgreSql, server.ConnectionTo(_database), Folder, "default/node-1");
+        await using var standby = new PhysicalReplicationConnection(Connection);
+        await standby.Open();
+        using (var store = PostgresStore.Open(settings))
+            Assert.Contains(Asynchronous, store.Notice, StringComparison.Ordinal);
+
+        await SetAsync("fsync", "off");
+
+        using var vouched = PostgresStore.Open(settings with { AssumeDurable = true });
+        Assert.Null(vouched.Notice);
+    }
+
+    [Fact]
     public async Task A_seat_should_warn_once_of_asynchronous_standbys_and_start()
     {
         await using var standby = new PhysicalReplicationConnection(Connection);

@@ -22,7 +22,7 @@ internal static class PostgresChecks
     /// <param name="assumeDurable">Whether the operator vouches for the database.</param>
     /// <returns>A warning for the node's log; null if there is none.</returns>
     /// <exception cref="JournalException">The server could lose a commit, or is a standby.</exception>
-    public static string? RequireDurable(DbConnection connection, string database, bool assumeDurable = false)
+    public static string? RequireDurable(DbConnection connection, string database, bool assumeDurable)
     {
         if (FindLoss(connection, assumeDurable) is { } problem)
             throw new JournalException($"The journal '{database}' {problem}");

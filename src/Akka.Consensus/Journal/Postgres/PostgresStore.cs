@@ -65,11 +65,11 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
         {
             mark = directory.OpenMark(database.Name);
             hold = PostgresHold.Acquire(database);
-            PostgresChecks.RequireDurable(hold.Connection, database.Name);
+            var risk = PostgresChecks.RequireDurable(hold.Connection, database.Name, settings.AssumeDurable);
             var switched = Claim(hold.Connection, database.Name, settings.Voter, mark);
             var hasFormer = PostgresIncarnations.HasFormer(hold.Connection);
             var waited = hold.TakeOver(settings.Voter);
-            var notice = switched is null ? waited : $"{switched} {waited}".TrimEnd();
+            var notice = string.Join(' ', new[] { risk, switched, waited }.OfType<string>()) is { Length: > 0 } text ? text : null;
             return new PostgresStore(database, directory, mark, hold, notice) { HasFormerJournal = hasFormer };
         }
         catch (Exception e)
