@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Npgsql;
 
 namespace Akka.Consensus.Tests.Postgres;
@@ -7,6 +8,7 @@ namespace Akka.Consensus.Tests.Postgres;
 /// A PostgreSQL primary and its streaming standby, on two consecutive ports of 127.0.0.1. The standby is asynchronous at first. Each method
 /// returns when its change is in effect.
 /// </summary>
+[SuppressMessage("Performance", "CA1852", Justification = "Only one of the projects that compile this file has a subclass.")]
 internal class PostgresPair
 {
     private const string Owner = "postgres";

@@ -25,6 +25,15 @@ internal sealed class Ledger(ActorSystem system, Layout layout)
 
     private readonly string _name = $"ledger/{Guid.NewGuid():N}";
 
+    /// <summary>Raises the counter, and records its new value.</summary>
+    public static async Task<long> CountAsync(ActorSystem system, TimeSpan? timeout, CancellationToken stopping)
+    {
+        var begunAt = Record.Now;
+        var count = await ReplicatedStateMachines.Get(system).Get<int, long>("counter").ApplyAsync(1, timeout, stopping);
+        new Counted(Counted.Counter, count, begunAt).Write();
+        return count;
+    }
+
     public async Task RunAsync(CancellationToken stopping)
     {
         for (; !stopping.IsCancellationRequested; await Task.Delay(layout.Slowdown * Pause, CancellationToken.None))
@@ -46,9 +55,7 @@ internal sealed class Ledger(ActorSystem system, Layout layout)
         var begunAt = Record.Now;
         await using (var held = await ReplicatedLocks.Get(system).Get(_name).AcquireAsync(cancellationToken: stopping))
             new Counted(Counted.Token, held.Token.Value, begunAt).Write();
-        begunAt = Record.Now;
-        var count = await ReplicatedStateMachines.Get(system).Get<int, long>("counter").ApplyAsync(1, cancellationToken: stopping);
-        new Counted(Counted.Counter, count, begunAt).Write();
+        var count = await CountAsync(system, timeout: null, stopping);
 
         // Mostly a register that was decided before, by any member.
         var register = $"register/{Random.Shared.NextInt64(count / CountsPerRegister + 1)}";

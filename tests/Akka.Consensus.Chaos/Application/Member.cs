@@ -97,6 +97,10 @@ internal sealed class Member(Layout layout, int index)
                 case ["lock", var name]:
                     _ = LockAsync(ReplicatedLocks.Get(system), name);
                     break;
+                case ["count", var seconds]:
+                    var timeout = TimeSpan.FromSeconds(double.Parse(seconds, CultureInfo.InvariantCulture));
+                    _ = Ledger.CountAsync(system, timeout, CancellationToken.None);
+                    break;
                 case ["open", var protocol]:
                     bank!.Open(Enum.Parse<CommitProtocol>(protocol));
                     break;

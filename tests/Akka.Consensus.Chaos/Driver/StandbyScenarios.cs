@@ -4,23 +4,35 @@ namespace Akka.Consensus.Chaos.Driver;
 /// <remarks>The standby has every commit that was acknowledged in full. So the oracles excuse no loss, no overlap and no exit.</remarks>
 internal static class StandbyScenarios
 {
-    // The plugin's timeout is 10 s. The whole outage must stay well below the takeover-wait.
-    private const double TimeoutLimit = 40;
+    // The plugin's timeout is 10 s, and a call may need several writes. The whole outage must stay well below the takeover-wait.
+    private const double SeveralTimeouts = 45;
     private const double CancellingTime = 10;
 
     private static readonly Layout Three = new() { Seats = 3, Backlog = 0, HasStandby = true };
 
     public static IEnumerable<Scenario> All =>
     [
-        new("seats-standby", Three, (run, _) => FailOverAndBackAsync(run, losesStandby: false)) { HasOwnFigures = true },
-        new("seats-standby-lost", Three, (run, _) => FailOverAndBackAsync(run, losesStandby: true)) { HasOwnFigures = true },
+        new("seats-standby", Three, (run, _) => FailOverAndBackAsync(run, withoutStandby: null)) { HasOwnFigures = true },
+        new("seats-standby-lost", Three, (run, _) => FailOverAndBackAsync(run, LetCommitsTimeOutAsync)) { HasOwnFigures = true },
+        new("seats-standby-cancelled", Three, (run, _) => FailOverAndBackAsync(run, CancelCommitsAsync)) { HasOwnFigures = true },
     ];
 
-    private static async Task FailOverAndBackAsync(Run run, bool losesStandby)
+    /// <param name="run">The run.</param>
+    /// <param name="withoutStandby">What happens between the loss of the standby and the first failover; null if it is never lost.</param>
+    private static async Task FailOverAndBackAsync(Run run, Func<Deployment, Task>? withoutStandby)
     {
         var database = run.Deployment.ReplicatedDatabase!;
-        if (losesStandby)
-            await LoseStandbyAsync(run, database);
+        if (withoutStandby is not null)
+        {
+            Deployment.Say("the primary loses its standby");
+            database.Servers.CutOffStandby();
+            await withoutStandby(run.Deployment);
+            var rows = database.UnreplicatedRows;
+            run.Figures["rows only on the primary"] = $"{rows}";
+            if (rows == 0)
+                run.Report("No commit was cancelled, so the failover has nothing to lose.");
+        }
+
         await FailOverAsync(run, database, "first");
         if (!run.HasPassed)
             return;
@@ -31,23 +43,20 @@ internal static class StandbyScenarios
         await run.RecoverAsync(SeatScenarios.StartLimit);
     }
 
-    /// <summary>Leaves rows on the primary that all sessions see, and that the failover will lose.</summary>
-    private static async Task LoseStandbyAsync(Run run, ReplicatedDatabase database)
+    /// <summary>The driver's timeout cancels each commit's wait for the standby, which makes its rows visible.</summary>
+    private static Task LetCommitsTimeOutAsync(Deployment deployment)
     {
-        Deployment.Say("the primary loses its standby");
-        var since = Record.Now;
-        database.Servers.CutOffStandby();
+        // The ledger's own calls give up before the first timeout, so they would never get a wrong answer.
+        foreach (var member in deployment.Members)
+            deployment[member].Command($"count {2 * SeveralTimeouts}");
+        return Faults.Seconds(SeveralTimeouts);
+    }
 
-        // A row becomes visible when the driver's timeout cancels its commit's wait for the standby.
-        await run.UntilAsync(() => database.UnreplicatedRows > 0, "No timeout has cancelled a commit.", TimeoutLimit);
-
-        // With one write per timeout, few calls would get far enough to return. An operator's job that ends long waits allows many.
-        Deployment.Say("a timeout has cancelled a commit, and a job now cancels all that wait");
+    /// <summary>An operator's job cancels each wait immediately, so that these commits are as fast as the acknowledged ones.</summary>
+    private static async Task CancelCommitsAsync(Deployment deployment)
+    {
         for (var end = Record.Now + CancellingTime; Record.Now < end; await Faults.Seconds(0.05))
-            database.Servers.CancelWaitingCommits();
-
-        run.Figures["without the standby, s"] = $"{Record.Now - since:0.0}";
-        run.Figures["rows only on the primary"] = $"{database.UnreplicatedRows}";
+            deployment.ReplicatedDatabase!.Servers.CancelWaitingCommits();
     }
 
     private static async Task FailOverAsync(Run run, ReplicatedDatabase database, string which)
