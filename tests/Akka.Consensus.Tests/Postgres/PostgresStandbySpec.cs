@@ -13,7 +13,7 @@ using static Akka.Consensus.Tests.Postgres.PostgresWithStandby;
 namespace Akka.Consensus.Tests.Postgres;
 
 /// <summary>A voter whose PostgreSQL database has a synchronous standby.</summary>
-public sealed class PostgresStandbySpec : TestBed
+public sealed class PostgresStandbySpec : TestBed, IDisposable
 {
     private const string Role = "role";
 
@@ -126,12 +126,7 @@ public sealed class PostgresStandbySpec : TestBed
         await voter.LockOnceAsync();
     }
 
-    public override async Task DisposeAsync()
-    {
-        // No commit may still wait when the stores close.
-        _servers.Dispose();
-        await base.DisposeAsync();
-    }
+    public void Dispose() => _servers.Dispose();
 
     private static Task<Done> WriteAsync(JournalExtension store, params long[] numbers) => store.Journal.Thread.RunAsync(() =>
     {
