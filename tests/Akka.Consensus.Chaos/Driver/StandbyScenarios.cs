@@ -8,6 +8,9 @@ internal static class StandbyScenarios
     private const double SeveralTimeouts = 45;
     private const double CancellingTime = 10;
 
+    // The last restart must only succeed. The scenario seats-scale-to-zero judges how long it takes.
+    private const double RestartLimit = 150;
+
     private static readonly Layout Three = new() { Seats = 3, Backlog = 0, HasStandby = true };
 
     public static IEnumerable<Scenario> All =>
@@ -40,7 +43,7 @@ internal static class StandbyScenarios
 
         // Running voters have their votes in memory. A lost row would show only when the journals are read again.
         await new Rollouts(run).ReplaceAllAsync(Signal.Terminate);
-        await run.RecoverAsync(SeatScenarios.StartLimit);
+        await run.RecoverAsync(RestartLimit);
     }
 
     /// <summary>The driver's timeout cancels each commit's wait for the standby, which makes its rows visible.</summary>
