@@ -17,9 +17,10 @@ internal sealed class PostgresLauncher(string folder)
     /// <summary>Further arguments of <c>initdb</c>.</summary>
     public string[] InitOptions { get; init; } = [];
 
-    private string Data => Path.Combine(folder, "postgres");
+    /// <summary>The path of the server's log.</summary>
+    public string Log => Path.Combine(folder, "postgres.log");
 
-    private string Log => Path.Combine(folder, "postgres.log");
+    private string Data => Path.Combine(folder, "postgres");
 
     private bool SwitchesUser => Environment.IsPrivilegedProcess && !UsesUserNamespace;
 

@@ -8,11 +8,14 @@ internal sealed class ReplicatedDatabase : IDisposable
     // The driver has a network namespace of its own.
     private const int FirstPort = 5433;
 
+    private readonly PostgresLauncher _firstServer;
+
     public ReplicatedDatabase(string folder)
     {
         Network.Shell("ip link set lo up");
-        Servers = new PostgresPair(LauncherIn("first-server"), LauncherIn("second-server"), FirstPort);
-        Servers.Create();
+        _firstServer = LauncherIn("first-server");
+        Servers = new PostgresPair(_firstServer, LauncherIn("second-server"), FirstPort);
+        Servers.Create("lc_messages = 'C'");
         Servers.MakeSynchronous();
         Pooler = new Pooler(folder, Servers.PrimaryPort);
 
@@ -23,6 +26,10 @@ internal sealed class ReplicatedDatabase : IDisposable
     public PostgresPair Servers { get; }
 
     public Pooler Pooler { get; }
+
+    /// <summary>The number of commits on the first primary whose wait for the standby was cancelled. Not each one adds a row.</summary>
+    public int CancelledCommits =>
+        File.ReadLines(_firstServer.Log).Count(line => line.Contains("canceling wait for synchronous", StringComparison.Ordinal));
 
     /// <summary>The number of the journal's rows that the primary shows, and that are newer than all rows of the standby.</summary>
     public long UnreplicatedRows

@@ -30,9 +30,9 @@ internal static class StandbyScenarios
             Deployment.Say("the primary loses its standby");
             database.Servers.CutOffStandby();
             await withoutStandby(run.Deployment);
-            var rows = database.UnreplicatedRows;
-            run.Figures["rows only on the primary"] = $"{rows}";
-            if (rows == 0)
+            run.Figures["cancelled commits"] = $"{database.CancelledCommits}";
+            run.Figures["rows only on the primary"] = $"{database.UnreplicatedRows}";
+            if (database.CancelledCommits == 0)
                 run.Report("No commit was cancelled, so the failover has nothing to lose.");
         }
 
