@@ -21,6 +21,9 @@ public sealed class ConsensusOptions
     /// <summary>With <see cref="InDatabase"/>: a backup file, whose state the group begins with if the database has no group yet.</summary>
     public string? RestoreFrom { get; set; }
 
+    /// <summary>With <see cref="InDatabase"/>: clears the report that the database has lost rows, if it names this number.</summary>
+    public int? ClearedLoss { get; set; }
+
     /// <summary>
     /// Vouches that the journal's database keeps each commit although its settings say otherwise, as with Neon, which reports
     /// <c>fsync = off</c>. If the database does lose a commit, a lock can have two holders.
@@ -140,6 +143,7 @@ public sealed class ConsensusOptions
         .Add("in-database", InDatabase)
         .Add("seats.takeover-wait", TakeoverWait)
         .Add("seats.restore-from", RestoreFrom)
+        .Add("seats.cleared-loss", ClearedLoss)
         .Add("journal.assume-durable", AssumeDurable)
         .Add("name", Name)
         .Add("voters", Voters)

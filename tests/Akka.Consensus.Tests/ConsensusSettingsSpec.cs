@@ -99,7 +99,7 @@ public sealed partial class ConsensusSettingsSpec
         {
             "auto-replace-after" => "10m",
             "transactions.prune-events-after" => "7d",
-            "voters" or "max-voters" or "max-learners" => "7",
+            "voters" or "max-voters" or "max-learners" or "seats.cleared-loss" => "7",
             _ => Another(Reference(key)),
         };
         var (usual, changed) = (Everything(Create("")), Everything(Create($"{key} = {another}")));

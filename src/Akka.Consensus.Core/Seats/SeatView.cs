@@ -46,8 +46,9 @@ internal class SeatView(SeatSettings settings)
     /// </summary>
     public bool IsRecent(long row) => row > _firstNumber;
 
-    /// <summary>Whether <see cref="Poll"/> is not enough at a time. A standby may hide a change, so the primary is asked regularly.</summary>
-    public bool IsDueAt(TimeSpan time) => !IsConnected || _mayHaveChanged || Setback is not null || time - CurrentAt >= settings.RenewInterval;
+    /// <summary>Whether <see cref="Poll"/> is not enough at a time. A standby may hide a change indefinitely.</summary>
+    public bool IsDueAt(TimeSpan time) =>
+        !IsConnected || _mayHaveChanged || Setback is not null || time - CurrentAt >= settings.RenewInterval;
 
     /// <summary>Whether the other processes have had time to answer since a moment, as far as this one had the database itself.</summary>
     public bool HasWaited(TimeSpan? since) => Now - since >= settings.Patience && Now - _connectedSince >= settings.Patience;

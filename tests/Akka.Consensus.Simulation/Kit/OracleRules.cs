@@ -115,7 +115,7 @@ internal static class OracleRules
         ["H5"] = "no write counts behind a row that the database has lost",
         ["H6"] = "only one id may ever bootstrap",
         ["H7"] = "a journal is discarded only if the group has removed its id, and no transaction can need it",
-        ["H8"] = "a hold ends before another process could take the seat, had it challenged the holder just after the primary's last answer",
+        ["H8"] = "a hold ends before another process could take the seat, had it challenged the holder just after its last update",
         ["H9"] = "a loss of rows is recorded only if the database has lost some",
 
         // Limits

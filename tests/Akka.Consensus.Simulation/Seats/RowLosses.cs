@@ -1,5 +1,4 @@
 using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Seats;
 

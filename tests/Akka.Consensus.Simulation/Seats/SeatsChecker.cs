@@ -110,7 +110,8 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         // A process that has lost its seat again may read before its successor writes. Nothing that it does counts.
         if (_fences.ContainsKey(process.Id))
             return;
-        foreach (var batch in streams.Select(stream => History.Rows.GetValueOrDefault((process.Holder.Seat!.Id, stream))).OfType<RowBatch>())
+        var id = process.Holder.Seat!.Id;
+        foreach (var batch in streams.Select(stream => History.Rows.GetValueOrDefault((id, stream))).OfType<RowBatch>())
         {
             var read = process.Journal.Rows.Read(batch.Stream, batch.Last, long.MaxValue, max: 1);
             if (read is not [var row] || (row.Number == batch.Last && !row.Content.SequenceEqual(batch.Rows[^1])))
@@ -128,7 +129,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     public void Counted(SeatProcess process, RowBatch batch, long begunAt)
     {
         if (_fences.TryGetValue(process.Id, out var fence) && !fence[batch.Stream].Includes(batch))
-            ViolateForVotes(Fenced, $"{process.Name} counts row {batch.Last} of {batch.Stream}, which was stored after it had lost the seat");
+            ViolateForVotes(Fenced, $"{process.Name} counts row {batch.Last} of {batch.Stream}, stored after it had lost the seat");
         var (stored, previous) = (replicas.Database.Content[batch.Stream], batch.First - 1);
         if (!(_lostAt >= begunAt) && !stored.Includes(batch))
             Violate(ReadsAll, $"{process.Name} counts row {batch.Last} of {batch.Stream}, which a failover could lose");

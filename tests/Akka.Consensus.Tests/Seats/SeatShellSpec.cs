@@ -122,7 +122,8 @@ public sealed class SeatShellSpec : TestBed
 
         SqlitePluginSpec.Execute(Connection, "DELETE FROM journal WHERE persistence_id LIKE '%/role'");
 
-        await UntilAsync(() => SqlitePluginSpec.Execute(Connection, "SELECT count(*) FROM journal WHERE persistence_id LIKE '%/role'") is 1L);
+        await UntilAsync(() =>
+            SqlitePluginSpec.Execute(Connection, "SELECT count(*) FROM journal WHERE persistence_id LIKE '%/role'") is 1L);
     }
 
     [Fact]

@@ -111,7 +111,8 @@ public abstract class SeatSpec : TestBed
         await using (var first = await StartAsync("snapshot-interval = 4, log-tail = 0, trim-interval = 1"))
         {
             await first.DecideAsync("first");
-            await UntilAsync(async () => await first.TokenAsync() > 0 && first.Keeper.Read(seat => seat.Repair.Snapshots.Whole().Count) > 0);
+            await UntilAsync(async () => await first.TokenAsync() > 0
+                && first.Keeper.Read(seat => seat.Repair.Snapshots.Whole()) is [_]);
             Execute("DELETE FROM snapshot");
             Execute("DELETE FROM journal");
             await UntilAsync(() => first.Log.Any(line => line.Contains("retention", StringComparison.Ordinal)));

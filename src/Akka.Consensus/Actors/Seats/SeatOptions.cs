@@ -9,14 +9,10 @@ namespace Akka.Consensus.Actors.Seats;
 /// <param name="Times">The times of the protocol.</param>
 /// <param name="DeleteDelay">How long a seat keeps the rows that a checkpoint has replaced.</param>
 /// <param name="RestoreFrom">The backup from which a group with seats begins; empty for none.</param>
-internal sealed record SeatOptions(SeatSettings Times, TimeSpan DeleteDelay, string RestoreFrom)
+/// <param name="ClearedLoss">See <see cref="NodeStatus.ClearedLoss"/>.</param>
+internal sealed record SeatOptions(SeatSettings Times, TimeSpan DeleteDelay, string RestoreFrom, long ClearedLoss)
 {
-    /// <inheritdoc cref="NodeStatus.ClearedLoss"/>
-    public long ClearedLoss { get; private init; }
-
     public static SeatOptions Read(Config config, double clockDrift) => new(new(Positive(config, "seats.takeover-wait"), clockDrift),
-        Positive(config, "seats.delete-delay"), DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? ""))
-    {
-        ClearedLoss = SettingRanges.Read("seats.cleared-loss", () => config.GetLong("seats.cleared-loss")),
-    };
+        Positive(config, "seats.delete-delay"), DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? ""),
+        AtLeast(0, config, "seats.cleared-loss"));
 }

@@ -28,7 +28,8 @@ internal sealed class PluginDatabase
     /// <summary>Whether the provider is one whose database can be asked.</summary>
     public bool IsKnown => _dialect is not null;
 
-    private JournalNames Names => _connector.IsJournal ? JournalNames.Of(_connector.Settings) : JournalNames.OfSnapshots(_connector.Settings);
+    private JournalNames Names =>
+        _connector.IsJournal ? JournalNames.Of(_connector.Settings) : JournalNames.OfSnapshots(_connector.Settings);
 
     private PluginDialect Dialect => _dialect ?? throw new ConsensusConfigurationException(
         $"The provider-name of {Owner} is '{_connector.Provider}'. A voter needs PostgreSQL, SqlServer, MySql, MySqlConnector "
