@@ -79,9 +79,8 @@ internal sealed class RowCopy
     /// <summary>A range for the last row of each stream. A database that loses commits loses these first.</summary>
     public List<RowRange> Tails() => [.. Filled.Select(rows => new RowRange(rows[0].Stream, rows[^1].Number, rows[^1].Number))];
 
-    /// <summary>A range for the last row of a stream, if it has one.</summary>
-    public IEnumerable<RowRange> TailOf(string stream) =>
-        Of(stream).Rows is [.., var last] ? [new RowRange(stream, last.Number, last.Number)] : [];
+    /// <summary>The number of a stream's last row; null if it has none.</summary>
+    public long? LastOf(string stream) => Of(stream).Rows is [.., var last] ? last.Number : null;
 
     /// <summary>A range for all rows of each stream.</summary>
     public List<RowRange> Whole() => [.. Filled.Select(rows => new RowRange(rows[0].Stream, rows[0].Number, rows[^1].Number))];

@@ -111,31 +111,31 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
     /// </summary>
     protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt)
     {
-        List<RowRange> written = [.. batches.Select(RowRange.Of)];
         if (isDurable && !MayBeCancelled(holder.View.HasStandby))
         {
-            List<RowRange> before = [.. batches.SelectMany(RowBefore)];
-            var read = new CheckSeats([.. written, .. before]);
+            List<long?> before = [.. batches.Select(RowBefore)];
+            var read = new CheckSeats([.. batches.Select((batch, i) => new RowRange(batch.Stream, before[i] ?? batch.First, batch.Last))]);
             yield return read;
             var isUnchanged = holder.Phase == SeatPhase.Held && read.Number == holder.View.Table.Number && !holder.Repair.IsIncomplete;
-            var isStored = written.TrueForAll(IsStored) && !before.Exists(Rows.Lacks) && !MayBeCancelled(read.HasStandby);
-            if (attempt.Fails(read) || (isUnchanged && isStored))
+            var isStored = batches.Index().All(b => IsStored(read.Ranges[b.Index], b.Item.Rows.Count + (before[b.Index] is null ? 0 : 1)));
+            if (attempt.Fails(read) || (isUnchanged && isStored && !MayBeCancelled(read.HasStandby)))
                 yield break;
         }
 
+        List<RowRange> written = [.. batches.Select(RowRange.Of)];
         foreach (var statement in Verify(written, attempt, Commits.Update(batches[^1].Stream, batches[^1].Last)))
             yield return statement;
-        if (!attempt.HasFailed && !written.TrueForAll(IsStored))
+        if (!attempt.HasFailed && !written.TrueForAll(range => range.IsFull))
             attempt.Failure = NotOnThePrimary;
     }
 
-    protected virtual bool IsStored(RowRange written) => written.IsFull;
+    protected virtual bool IsStored(RowRange range, int rows) => range.Count >= rows && range.Highest == range.Last;
 
     /// <summary>Rule 9. The plugin does not report the warning of a cancelled commit, but a direct statement does.</summary>
     protected virtual bool MayBeCancelled(bool hasStandby) => hasStandby;
 
     /// <summary>Rule 10. A pooler can deliver an insert to the next primary, behind a gap, without any failure.</summary>
-    protected virtual IEnumerable<RowRange> RowBefore(RowBatch batch) => Rows.TailOf(batch.Stream);
+    protected virtual long? RowBefore(RowBatch batch) => Rows.LastOf(batch.Stream);
 
     /// <summary>Rule 9. The rows may have come from a standby that lags, or from a commit that was cancelled.</summary>
     protected virtual IEnumerable<Statement> ConfirmReplay(RowRange range, List<Row> found, Outcome outcome)

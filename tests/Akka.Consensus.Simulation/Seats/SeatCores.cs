@@ -158,10 +158,9 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
 
         protected override bool MayBeCancelled(bool hasStandby) => flaw != SeatFlaw.StandbyIgnored && hasStandby;
 
-        protected override bool IsStored(RowRange written) => flaw == SeatFlaw.OwnRowsNotCounted || base.IsStored(written);
+        protected override bool IsStored(RowRange range, int rows) => flaw == SeatFlaw.OwnRowsNotCounted || base.IsStored(range, rows);
 
-        protected override IEnumerable<RowRange> RowBefore(RowBatch batch) =>
-            flaw == SeatFlaw.RowBeforeNotChecked ? [] : base.RowBefore(batch);
+        protected override long? RowBefore(RowBatch batch) => flaw == SeatFlaw.RowBeforeNotChecked ? null : base.RowBefore(batch);
 
         protected override IEnumerable<Statement> ConfirmReplay(RowRange range, List<Row> found, Outcome outcome) =>
             flaw is SeatFlaw.ReplayNotConfirmed or SeatFlaw.ReadsFirst ? [] : base.ConfirmReplay(range, found, outcome);

@@ -14,7 +14,7 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
     private readonly string _id = dialect.Quote(table.PersistenceId);
     private readonly string _number = dialect.Quote(table.SequenceNumber);
 
-    /// <summary>The text, which has the parameters of <see cref="ParametersOf"/>.</summary>
+    /// <summary>The text, which has the parameters of <see cref="ParametersOf"/>. It depends only on the kind of check.</summary>
     public string TextOf(CheckRows check)
     {
         // Without the addition, PostgreSQL may search the index on the numbers of all the application's streams.
@@ -28,13 +28,14 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
             dialect.HasStandby,
             .. check.Ranges.Select((_, i) => $"r{i}.live, r{i}.highest, r{i}.trimmed"),
         ];
-        var query = string.Join(", ", results) + (check.Ranges.Count == 0 ? "" : $" FROM {string.Join(", ", check.Ranges.Select(Count))}");
-        if (check.Update is not { } update)
+        var counts = string.Join(", ", check.Ranges.Select((_, i) => Count(i)));
+        var query = string.Join(", ", results) + (counts.Length == 0 ? "" : $" FROM {counts}");
+        if (check.Update is null)
             return $"SELECT 0, {query}";
 
         // MySQL and SQL Server do not log an update that changes nothing. The snapshots' column has no type that all mappings share, but
         // their update matters only on PostgreSQL. A row's time moves by 100 ns.
-        var (created, row) = (dialect.Quote(table.Created), Invariant($"{_id} = @updated AND {_number} = {update.Number}"));
+        var (created, row) = (dialect.Quote(table.Created), $"{_id} = @updated AND {_number} = @number");
         return dialect.UpdateAndSelect(_table, $"{created} = {created}{(check is CheckSnapshots ? "" : " + 1")}", row, query);
     }
 
@@ -43,11 +44,19 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
         if (check is CheckSeats)
             yield return ("@seats", prefix + SeatTable.Stream);
         if (check.Update is { } update)
+        {
             yield return ("@updated", prefix + update.Stream);
+            yield return ("@number", update.Number);
+        }
+
         if (check.Ranges.Count > 0 && table.Deleted is not null)
             yield return ("@deleted", true);
-        for (var i = 0; i < check.Ranges.Count; i++)
-            yield return ($"@stream{i}", prefix + check.Ranges[i].Stream);
+        foreach (var (i, range) in check.Ranges.Index())
+        {
+            yield return ($"@stream{i}", prefix + range.Stream);
+            yield return ($"@first{i}", range.First);
+            yield return ($"@last{i}", range.Last);
+        }
     }
 
     /// <summary>Fills in the results.</summary>
@@ -66,15 +75,13 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
         long Number(int column) => reader.IsDBNull(column) ? 0 : Convert.ToInt64(reader.GetValue(column), CultureInfo.InvariantCulture);
     }
 
-    private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
-
-    private string Count(RowRange range, int i)
+    private string Count(int i)
     {
         var isDeleted = table.Deleted is { } deleted ? $"{dialect.Quote(deleted)} = @deleted" : "1 = 0";
-        return Invariant($"""
+        return $"""
             (SELECT SUM(CASE WHEN {isDeleted} THEN 0 ELSE 1 END) AS live, MAX({_number}) AS highest,
               MAX(CASE WHEN {isDeleted} THEN {_number} ELSE 0 END) AS trimmed
-            FROM {_table} WHERE {_id} = @stream{i} AND {_number} BETWEEN {range.First} AND {range.Last}) r{i}
-            """);
+            FROM {_table} WHERE {_id} = @stream{i} AND {_number} BETWEEN @first{i} AND @last{i}) r{i}
+            """;
     }
 }

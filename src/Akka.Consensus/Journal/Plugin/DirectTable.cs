@@ -12,9 +12,16 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
 {
     private const int ReadSeconds = 10;
 
+    // PostgreSQL would plan for each range of numbers. Without knowing the stream, it may prefer to read the whole table.
+    private const string PlanOnce = """
+        SELECT set_config(name, CASE name WHEN 'plan_cache_mode' THEN 'force_generic_plan' ELSE 'off' END, false)
+        FROM pg_settings WHERE name IN ('plan_cache_mode', 'enable_seqscan')
+        """;
+
     private readonly Lock _gate = new();
     private PluginConnector.Lease? _lease;
     private CommitWatch? _commits;
+    private bool _prepares;
     private bool _isDisposed;
 
     /// <summary>Whether the connection stays open, so that a server without a free one does not end a hold.</summary>
@@ -31,7 +38,7 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
             var keeps = false;
             try
             {
-                var connection = (_lease ??= Open()).Connection;
+                var connection = (_lease ?? Open()).Connection;
                 if (_commits is null)
                     Run(connection, check);
                 else
@@ -63,8 +70,18 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
     private PluginConnector.Lease Open()
     {
         var lease = connector.Open(connectionString);
-        _commits = lease.Connection.GetType().Name == "NpgsqlConnection" ? new CommitWatch() : null;
-        _commits?.Watch(lease.Connection);
+        (_lease, _commits, _prepares) = (lease, null, false);
+        var type = lease.Connection.GetType();
+        if (type.Name != "NpgsqlConnection")
+            return lease;
+        (_commits = new CommitWatch()).Watch(lease.Connection);
+
+        // Planning takes PostgreSQL longer than the statement. But a pooler may give a prepared statement's name to other clients too.
+        // It invents a process id, since no server process belongs to the connection.
+        _prepares = KeepsConnection && connectionString is not null && Equals(type.GetProperty("ProcessID")?.GetValue(lease.Connection),
+            lease.Connection.QueryWithin(ReadSeconds, "SELECT pg_backend_pid()"));
+        if (_prepares)
+            lease.Connection.QueryWithin(ReadSeconds, PlanOnce);
         return lease;
     }
 
@@ -79,6 +96,9 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
             (parameter.ParameterName, parameter.Value) = (name, value);
             command.Parameters.Add(parameter);
         }
+
+        if (_prepares)
+            command.Prepare();
 
         // A commit that fails does so after the result.
         using var reader = command.ExecuteReader();
