@@ -5,6 +5,7 @@ namespace Akka.Consensus.Core.Seats;
 /// <summary>The journal and the snapshots of a seat. Run one procedure on the journal, and one on the snapshots, at a time.</summary>
 internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJournal(commits)
 {
+    private const string Incomplete = "The database has lost rows of this node, which must be written again first.";
     private const string StandbyLags = "The database has shown other rows than its primary has. A standby may lag.";
 
     // The streams whose copy has all rows of the database.
@@ -54,8 +55,11 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
             Rows.Add(batches.SelectMany(batch => batch.Numbered));
     }
 
+    /// <summary>Fails while rows are missing, because the checkpoint that replaces these rows may be among them.</summary>
     public IEnumerable<Statement> Delete(string stream, long upTo, Outcome outcome)
     {
+        if ((outcome.Failure = holder.Repair.IsIncomplete ? Incomplete : null) is not null)
+            yield break;
         Rows.Forget(stream, upTo);
         var delete = new DeleteRows(stream, upTo);
         yield return delete;
@@ -162,7 +166,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         foreach (var statement in holder.Confirm(ranges, outcome, own))
             yield return statement;
         if (!outcome.HasFailed && holder.Repair.IsIncomplete)
-            outcome.Failure = "The database has lost rows of this node, which must be written again first.";
+            outcome.Failure = Incomplete;
     }
 
     private void RequireSeat() =>

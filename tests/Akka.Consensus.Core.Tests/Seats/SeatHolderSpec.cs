@@ -111,7 +111,8 @@ public sealed class SeatHolderSpec
 
         _content = _content.With("log", earlier);
         Poll(TimeSpan.FromSeconds(5));
-        Assert.Equal((LossPhase.Open, 1), (Table.Loss?.Phase, _content["log"].Highest));
+        Execute(new SeatJournal(_holder, Settings.Commits).Delete("log", upTo: 1, new Outcome()));
+        Assert.Equal((LossPhase.Open, earlier), (Table.Loss?.Phase, _content["log"]));
         Change(Table.With(survives ? Table.Seats[0] with { AnsweredIn = Table.Next, ChallengedIn = 0 } : Table.Seats[0].Freed()));
         Poll(TimeSpan.FromSeconds(2));
 

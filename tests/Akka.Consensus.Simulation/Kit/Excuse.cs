@@ -129,7 +129,7 @@ internal enum Excuse
     /// <summary>H1, H8: the monotonic clock of one of the holders has stopped within the last takeover-wait.</summary>
     ClockHasStopped,
 
-    /// <summary>H3, H4, H7: the database has lost commits, and the seat's holder has stopped before it wrote them again.</summary>
+    /// <summary>H3, H4, H7, damage: the database has lost commits, and the seat's holder has stopped before it wrote them again.</summary>
     HolderStoppedBeforeItsRepair,
 
     /// <summary>Seats: the database has lost rows of the table, and a process that never saw them has written the next one.</summary>

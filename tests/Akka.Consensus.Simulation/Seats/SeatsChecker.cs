@@ -81,7 +81,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
             else if (isTable && batch.First > before[batch.Stream].Highest)
                 _isForked = true;
         }
-        else if (statement is StoreSnapshot or DeleteOlderSnapshots)
+        else if (statement is StoreSnapshot or DeleteOlderSnapshots && !FollowsLostSnapshot(statement, before))
         {
             foreach (var seat in Table.Seats.Where(seat => AgeOf(seat, before) >= History.Snapshots.GetValueOrDefault(seat.Id)))
                 CheckSnapshot(seat, AgeOf(seat, replicas.Database.Content));
@@ -158,6 +158,10 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
 
     private static long AgeOf(Seat seat, DatabaseContent content) =>
         content[seat.Prefix + SeatProcess.SnapshotStream].LatestSnapshot is { } latest ? BitConverter.ToInt64(latest) : 0;
+
+    /// <summary>The database has lost a snapshot just after its confirmation. Its holder has a copy, and must write it again.</summary>
+    private bool FollowsLostSnapshot(Statement statement, DatabaseContent before) =>
+        _lostAt is not null && statement is DeleteOlderSnapshots delete && !before[delete.Stream].Snapshots.ContainsKey(delete.Number);
 
     private void CheckSnapshot(Seat seat, long age)
     {

@@ -43,8 +43,8 @@ internal sealed class RoleRows : IRoleStorage
 
     private long Base => _process.Holder.Seat!.RowBase;
 
-    /// <summary>Prepares the next start of the role.</summary>
-    public void Read(Snapshot? snapshot)
+    /// <summary>Prepares the next start of the role, and returns false if its journal is damaged.</summary>
+    public bool TryRead(Snapshot? snapshot)
     {
         _chain = new RowChain("the database", Stream, Shell.Serializer);
         _sweeper = new JournalSweeper(Delete);
@@ -65,14 +65,16 @@ internal sealed class RoleRows : IRoleStorage
         }
         catch (JournalException refusal)
         {
-            throw new ViolationException("journal", $"{_process.Name} refuses a journal that has lost no row. {refusal.Message}");
+            return Refuse(refusal.Message);
         }
+
+        if (Base + _chain.Count != _process.LastOf(Stream))
+            return Refuse($"It cannot read row {_process.LastOf(Stream)} of {Stream}.");
 
         // The observers have not yet seen the rows whose writer never learned that they were stored.
         _recovered.ForEach(change => Role.Group.Observers.BecameDurable(Role, change));
-        if (Base + _chain.Count != _process.LastOf(Stream))
-            throw new ViolationException("journal", $"{_process.Name} cannot read row {_process.LastOf(Stream)} of {Stream}");
         _sweeper.Start();
+        return true;
     }
 
     public IEnumerable<IEvent> Recover() => _recovered;
@@ -130,6 +132,14 @@ internal sealed class RoleRows : IRoleStorage
             _sweeper?.Failed();
         else
             _sweeper?.Swept();
+    }
+
+    /// <summary>A write or a deletion that is on its way during a loss leaves a gap, unless its holder repairs the journal.</summary>
+    private bool Refuse(string reason)
+    {
+        if (!_process.World.IsExcused(Excuse.HolderStoppedBeforeItsRepair, _process.Replicas.Checker.MayLoseVotes))
+            throw new ViolationException("journal", $"{_process.Name} refuses a journal that has lost no row. {reason}");
+        return false;
     }
 
     private void SweepLater(long upTo)

@@ -65,8 +65,13 @@ internal sealed class SeatStorage
         if (outcome.HasFailed || IsClosed)
             yield break;
         var snapshot = read?.Content is { } stored ? (Snapshot)MessageCodec.ReadEvent(stored) : null;
-        foreach (var rows in stopped)
-            rows.Read(rows.Role.Address.Role == Role.Learner ? snapshot : null);
+        if (!stopped.TrueForAll(rows => rows.TryRead(rows.Role.Address.Role == Role.Learner ? snapshot : null)))
+        {
+            _process.Farewell = new Farewell(IsDamaged: true);
+            _process.Leave();
+            yield break;
+        }
+
         if (_node.IsUp)
             stopped.ForEach(rows => rows.Role.Start());
         else
