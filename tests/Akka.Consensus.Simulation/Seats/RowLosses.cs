@@ -20,6 +20,7 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
     /// <summary>A failover to a standby that lags, or a restore. Behind a pooler, no statement fails.</summary>
     public void GoBackTo(DatabaseContent earlier)
     {
+        AwaitReaders();
         replicas.World.Faults.Note(Fault.RevertedDisk, "database", "loses its last commits");
         replicas.Database.Restore(earlier, keepsStatements: random.Percent(50));
         replicas.Checker.Lose();
@@ -28,6 +29,7 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
     /// <summary>A clean-up job deletes old rows of the table of seats and of the running replicas.</summary>
     public void Delete()
     {
+        AwaitReaders();
         var prefixes = replicas.Processes.Select(process => process.Holder.Seat!.Prefix).Append(SeatTable.Stream).ToList();
         var (keepsLast, deletesSnapshots) = (random.Percent(40), random.Percent(30));
         var streams = Content.Streams.Keys.Where(name => prefixes.Exists(name.StartsWith)).Order(StringComparer.Ordinal);
@@ -46,5 +48,12 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
     {
         replicas.World.Faults.Note(Fault.WipedDisk, "database", "loses the table of seats");
         replicas.Database.Restore(Content.With(SeatTable.Stream, StoredStream.Empty), keepsStatements: false);
+    }
+
+    /// <summary>A process that has not seen the last row could write another in its place. The manual names that limit.</summary>
+    private void AwaitReaders()
+    {
+        while (replicas.Processes.Exists(process => process.IsUp && process.Holder.View.Table.Number != replicas.Checker.Table.Number))
+            replicas.World.Pass(Schedule.Second / 10);
     }
 }

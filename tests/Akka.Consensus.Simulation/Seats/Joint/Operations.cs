@@ -96,15 +96,10 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
     /// <summary>The clients go on, and all oracles apply. Afterwards, the successors of all replicas read what was written again.</summary>
     private void LoseRows()
     {
-        AwaitQuietTable();
         var (losses, earlier) = (new RowLosses(replicas, random), replicas.Database.Content);
         World.Pass(random.Between(1, random.Pick([Second / 10, 5 * Second])));
         if (random.Percent(30))
-        {
             Start(1);
-            AwaitQuietTable();
-        }
-
         if (random.Percent(60))
             losses.GoBackTo(earlier);
         else
@@ -128,7 +123,6 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
     {
         if (replicas.Wanted <= Membership.Voters.Length)
             Start(1);
-        AwaitQuietTable();
         World.All.Where(node => node.IsUp && World.Clients.Contains(node)).ToList().ForEach(node => node.Crash());
         group.EndLeases();
         World.Pass(10 * Second);
@@ -158,13 +152,6 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         if (replicas.Processes.Exists(process => process.IsActive && process.Holder.Seat!.TakenIn < replicas.Checker.Table.Loss!.NoticedIn))
             World.Violate(Survivors, Describe());
         World.Probes.Hit(JointProbe.LockWasGrantedAfterARollback);
-    }
-
-    /// <summary>Each process has seen the last row of the table afterwards.</summary>
-    private void AwaitQuietTable()
-    {
-        for (var number = -1L; number != replicas.Checker.Table.Number; World.Pass(4 * Second))
-            number = replicas.Checker.Table.Number;
     }
 
     /// <summary>All journals return to one moment, so no node can notice that. The users of the lock check that tokens rise.</summary>
