@@ -22,8 +22,8 @@ internal class LossResponse(long process, SeatSettings settings, SeatView view, 
     /// <summary>Tells an operator why no journal is opened; null if the loss does not prevent that.</summary>
     public string? DescribeWait() => view.Table.Loss switch
     {
-        { Phase: LossPhase.Open } => "The database has lost commits. The group waits to see whether a majority of its voters still runs.",
-        { Phase: LossPhase.Waiting } loss => "The database has lost commits. The group waits "
+        { Phase: LossPhase.Open } => "The database has lost rows. The group waits to see whether a majority of its voters still runs.",
+        { Phase: LossPhase.Waiting } loss => "The database has lost rows. The group waits "
             + $"{Math.Max(1, Math.Ceiling(RemainingWait(loss).TotalSeconds))} s more, until the former holders of locks have given up.",
         _ => null,
     };

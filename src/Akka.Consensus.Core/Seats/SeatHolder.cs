@@ -192,7 +192,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     };
 
     private IEnumerable<Statement> RewriteIfDue(Outcome outcome) => Phase == SeatPhase.Held && losses.MayRewrite
-        ? outcome.Sequence(_ => repair.Rewrite(Confirm, outcome), Inspect)
+        ? outcome.Sequence(AwaitRestore, _ => repair.Rewrite(Confirm, outcome), Inspect)
         : [];
 
     /// <summary>The row gets the next number, so numbers keep rising, and it replaces whatever is left of the table.</summary>
@@ -200,6 +200,15 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         foreach (var statement in view.Setback is null ? [] : Change(losses.Restore(Node), outcome))
             yield return statement;
+    }
+
+    /// <summary>A restore may still be filling the table. It creates the indexes last, and would fail at a row that comes twice.</summary>
+    private IEnumerable<Statement> AwaitRestore(Outcome outcome)
+    {
+        var index = new RequireIndex();
+        if (view.Setback is not null || repair.IsIncomplete)
+            yield return index;
+        outcome.Fails(index);
     }
 
     private IEnumerable<Statement> ChangeIfDue(Outcome outcome) => Change(Decide(), outcome);
@@ -235,7 +244,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
         if (_openedIn is { } openedIn && losses.HasOutlived(openedIn))
         {
-            End("The database has lost commits, and too few voters still had them in memory. Restart this process, so that it continues "
+            End("The database has lost rows, and too few voters still had them in memory. Restart this process, so that it continues "
                 + "from the state of the database.");
         }
         else if (Phase == SeatPhase.Held && !losses.BlocksStart)
@@ -297,6 +306,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         if (ReferenceEquals(next, view.Table))
             yield break;
         TableChange.Check(view.Table, next, process);
+        foreach (var statement in AwaitRestore(outcome))
+            yield return statement;
+        if (outcome.HasFailed)
+            yield break;
         var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
         yield return insert;
         foreach (var statement in Verify([], outcome))

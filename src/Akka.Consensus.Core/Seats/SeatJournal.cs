@@ -96,7 +96,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         yield return store;
         if (outcome.Fails(store))
             yield break;
-        foreach (var statement in outcome.Sequence(_ => CommitSnapshot(store, outcome), ConfirmSnapshot))
+        foreach (var statement in outcome.Sequence(_ => CommitSnapshot(store, pieces, outcome), ConfirmSnapshot))
             yield return statement;
         if (outcome.HasFailed)
             yield break;
@@ -153,11 +153,12 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
 
     protected virtual IEnumerable<Statement> ConfirmSnapshot(Outcome outcome) => Verify([], outcome);
 
-    private IEnumerable<Statement> CommitSnapshot(StoreSnapshot store, Outcome outcome)
+    private IEnumerable<Statement> CommitSnapshot(StoreSnapshot store, IReadOnlyList<Row> pieces, Outcome outcome)
     {
-        var check = new CheckSnapshots([]) { Update = Commits.Update(store.Stream, store.Number) };
+        List<RowRange> ranges = pieces.Count == 0 ? [] : [new(pieces[0].Stream, pieces[0].Number, pieces[^1].Number)];
+        var check = new CheckSnapshots(ranges) { Update = Commits.Update(store.Stream, store.Number) };
         yield return check;
-        if (!Commits.Fails(check, outcome) && !check.HasUpdated)
+        if (!Commits.Fails(check, outcome) && !(check.HasUpdated && ranges.TrueForAll(range => range.IsFull)))
             outcome.Failure = NotOnThePrimary;
     }
 

@@ -53,6 +53,9 @@ internal sealed class FindSeatRows : Statement
     public bool IsFound { get; set; }
 }
 
+/// <summary>Fails unless the journal table has its unique index.</summary>
+internal sealed class RequireIndex : Statement;
+
 /// <summary>Inserts consecutive rows atomically. The unique index refuses a number that is in use, but not that of a deleted row.</summary>
 internal sealed class InsertRows(RowBatch batch) : Statement
 {

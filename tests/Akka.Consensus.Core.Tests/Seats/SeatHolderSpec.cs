@@ -135,6 +135,21 @@ public sealed class SeatHolderSpec
         Assert.Equal((LossPhase.Waiting, SeatPhase.Ended), (Table.Loss?.Phase, _holder.Phase));
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_snapshot_should_count_only_if_the_primary_has_all_its_pieces(int stored, bool fails)
+    {
+        TakeSpareSeat();
+        Row[] pieces = [new("pieces", 1, [1]), new("pieces", 2, [2])];
+        var outcome = new Outcome();
+        Execute(pieces.Take(stored).Select(piece => new StoreSnapshot(piece.Stream, piece.Number, piece.Content)));
+
+        Execute(new SeatJournal(_holder, Settings.Commits).Save("log", [0], pieces, outcome));
+
+        Assert.Equal(fails, outcome.HasFailed);
+    }
+
     [Fact]
     public void A_release_should_first_write_scattered_rows_again()
     {

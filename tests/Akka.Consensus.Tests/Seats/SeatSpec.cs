@@ -2,10 +2,12 @@ using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Postgres;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
+using LinqToDB;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;
@@ -170,6 +172,52 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
         Execute($"ALTER DATABASE {_database} SET synchronous_commit = off");
 
         Assert.Contains("synchronous_commit", (await Assert.ThrowsAsync<JournalException>(() => StartAsync())).Message);
+    }
+
+    [Fact]
+    public async Task A_replica_should_write_nothing_into_a_table_that_a_restore_is_still_filling()
+    {
+        var replica = await StartAsync();
+        await replica.DecideAsync("first");
+
+        Execute("ALTER TABLE journal DROP CONSTRAINT journal_uq; CREATE TABLE dump AS SELECT * FROM journal; DELETE FROM journal");
+
+        await UntilAsync(() => replica.Keeper.Problem?.Contains("a restore may be in progress", StringComparison.Ordinal) == true);
+        Assert.Equal(0L, Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%-acceptor' AND sequence_number = 1"));
+        Execute("DELETE FROM journal; INSERT INTO journal OVERRIDING SYSTEM VALUE SELECT * FROM dump;"
+            + "ALTER TABLE journal ADD CONSTRAINT journal_uq UNIQUE (persistence_id, sequence_number)");
+        await replica.TokenAsync();
+    }
+
+    [Fact]
+    public async Task An_update_should_wait_for_another_although_the_servers_default_is_serializable()
+    {
+        Execute($"ALTER DATABASE {_database} SET default_transaction_isolation = serializable");
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var check = new CheckSeats([]) { Update = new(SeatTable.Stream, Number: 1, Patience) };
+        await using var other = new Npgsql.NpgsqlConnection(Connection);
+        await other.OpenAsync();
+        await using var transaction = await other.BeginTransactionAsync();
+        other.Query("UPDATE journal SET created = created + 1 WHERE persistence_id LIKE '%#seats' AND sequence_number = 1");
+
+        var update = Task.Run(() => replica.Keeper.Plugins.ExecuteDirectly(check));
+        await UntilAsync(() =>
+            Execute($"SELECT count(*) FROM pg_stat_activity WHERE datname = '{_database}' AND wait_event_type = 'Lock'") is 1L);
+        await transaction.CommitAsync();
+
+        await update.WaitAsync(Patience);
+        Assert.True(check.HasUpdated);
+    }
+
+    [Fact]
+    public async Task A_seat_should_share_the_only_connection_of_the_applications_data_options()
+    {
+        var options = new DataOptions().UseConnectionString(Provider, $"{Connection};Maximum Pool Size=1");
+        await using (var first = await StartAsync())
+            await first.DecideAsync("first");
+
+        Assert.Equal("first", await (await StartAsync(persistence: akka => akka.WithSqlPersistence(options))).DecideAsync("second"));
     }
 
     [Fact]

@@ -9,13 +9,15 @@ namespace Akka.Consensus.Tests.Seats;
 /// <summary>Seats and the store <c>plugin</c> on a PostgreSQL primary with a synchronous standby.</summary>
 [Collection(PostgresSeats.Name)]
 [Trait("Tier", "gate")]
-public sealed class SeatStandbySpec : TestBed
+public sealed class SeatStandbySpec : TestBed, IDisposable
 {
     private readonly PostgresWithStandby _servers = new();
     private Replica? _replica;
 
     public override Task InitializeAsync()
     {
+        // With this default, the server would not even warn of a cancelled commit.
+        _servers.Execute(Database, $"ALTER DATABASE {Database} SET client_min_messages = error");
         _servers.MakeSynchronous();
         return Task.CompletedTask;
     }
@@ -79,9 +81,10 @@ public sealed class SeatStandbySpec : TestBed
     {
         if (_replica is not null)
             await _replica.DisposeAsync();
-        _servers.Dispose();
         await base.DisposeAsync();
     }
+
+    public void Dispose() => _servers.Dispose();
 
     /// <summary>Cancels each commit immediately, as no timeout would, until the node reports that.</summary>
     private async Task CancelCommitsAsync(Consensus node, Task decision)

@@ -91,6 +91,7 @@ internal sealed class SeatPlugins : IDisposable
         [
             .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindLossRisk()),
             .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindOutageRisk()),
+            .. WarnOfFormerSnapshots(),
             .. Format.FitTo(Database, _snapshotDatabase),
         ];
     }
@@ -109,6 +110,8 @@ internal sealed class SeatPlugins : IDisposable
     {
         if (statement is FindSeatRows search)
             search.IsFound = Database.HasRows(_prefix + Seat.StreamPrefix);
+        else if (statement is RequireIndex)
+            RequireIndex();
         else
             (statement is CheckSnapshots ? _snapshotTable : _journalTable)!.Execute((CheckRows)statement);
     }
@@ -154,6 +157,23 @@ internal sealed class SeatPlugins : IDisposable
             require();
         }
     }
+
+    private void RequireIndex()
+    {
+        try
+        {
+            Database.RequireUniqueIndex();
+        }
+        catch (JournalException missing)
+        {
+            throw new IOException($"Rows of the group are missing, and a restore may be in progress. If not: {missing.Message}", missing);
+        }
+    }
+
+    /// <summary>Release 0.8 told operators to delete only the journal's rows of a group, so this is no reason to refuse.</summary>
+    private IEnumerable<string> WarnOfFormerSnapshots() => Database.HasRows(_prefix) || !_snapshotDatabase.HasRows(_prefix) ? []
+        : ["The database has snapshots of a former group with this name, but none of its journal rows. A new, empty group begins. If you "
+            + "have not discarded the former one, a clean-up job has probably deleted its rows. Then restore the database."];
 
     private ExtendedActorSystem CreateSystem() =>
         (ExtendedActorSystem)ActorSystem.Create("consensus-seat", _setup.And(BootstrapSetup.Create().WithConfig(Local)));

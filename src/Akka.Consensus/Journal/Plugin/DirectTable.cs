@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text.RegularExpressions;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.Postgres;
 
@@ -8,7 +9,7 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <param name="connector">Reaches the database.</param>
 /// <param name="connectionString">Null for the application's <c>DataOptions</c>.</param>
 /// <param name="statement">The SQL.</param>
-internal sealed class DirectTable(PluginConnector connector, string? connectionString, CheckStatement statement) : IDisposable
+internal sealed partial class DirectTable(PluginConnector connector, string? connectionString, CheckStatement statement) : IDisposable
 {
     private const int ReadSeconds = 10;
 
@@ -22,6 +23,7 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
     private PluginConnector.Lease? _lease;
     private CommitWatch? _commits;
     private bool _prepares;
+    private bool _isLastOfPool;
     private bool _isDisposed;
 
     /// <summary>Whether the connection stays open, so that a server without a free one does not end a hold.</summary>
@@ -43,7 +45,7 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
                     Run(connection, check);
                 else
                     _commits.Commit(() => Run(connection, check));
-                keeps = KeepsConnection && !_isDisposed;
+                keeps = KeepsConnection && !_isDisposed && !_isLastOfPool;
             }
             catch (Exception failure) when (failure is not IOException { InnerException: not null })
             {
@@ -67,10 +69,15 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
         }
     }
 
+    /// <summary>The plugin shares the pool of the application's <c>DataOptions</c>, and needs a connection too.</summary>
+    [GeneratedRegex(@"Max(imum)? ?Pool ?Size\s*=\s*1\s*(;|$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex PoolOfOne();
+
     private PluginConnector.Lease Open()
     {
         var lease = connector.Open(connectionString);
         (_lease, _commits, _prepares) = (lease, null, false);
+        _isLastOfPool = connectionString is null && PoolOfOne().IsMatch(lease.Connection.ConnectionString);
         var type = lease.Connection.GetType();
         if (type.Name != "NpgsqlConnection")
             return lease;

@@ -17,7 +17,7 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
 
     // A proxy keeps a transaction on one server. As a subquery of the update, the query would wait for others' uncommitted rows.
     public override string UpdateAndSelect(string table, string change, string row, string query) =>
-        $"START TRANSACTION; {base.UpdateAndSelect(table, change, row, query)}; COMMIT";
+        $"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION; {base.UpdateAndSelect(table, change, row, query)}; COMMIT";
 
     public override string FindTable(JournalNames table) => $"SELECT 1 FROM information_schema.tables WHERE {Is(table)}";
 

@@ -77,13 +77,13 @@ internal sealed class PluginDatabase
             throw new JournalException($"The table {Dialect.NameOf(table)} of {Owner} {problem}");
     }
 
-    /// <summary>Whether the journal has a row whose persistence id begins with this text, which begins with <see cref="Prefix"/>.</summary>
+    /// <summary>Whether the table has a row whose persistence id begins with this text, which begins with <see cref="Prefix"/>.</summary>
     public bool HasRows(string persistenceIdPrefix) => FindIds(persistenceIdPrefix).Count > 0;
 
-    /// <summary>The journal's persistence ids that begin with this text, which begins with <see cref="Prefix"/>.</summary>
+    /// <summary>The table's persistence ids that begin with this text, which begins with <see cref="Prefix"/>.</summary>
     public List<string> FindIds(string persistenceIdPrefix)
     {
-        var table = JournalNames.Of(_connector.Settings);
+        var table = Names;
         var sql = Dialect.ListIds(table);
         var rows = Use(connection => connection.Query(Dialect.FindTable(table)) is null ? [] : connection.Rows<string, string>(sql));
         return [.. rows.Select(row => row.First).Where(found => found.StartsWith(persistenceIdPrefix, StringComparison.Ordinal))];

@@ -17,9 +17,13 @@ internal sealed class PostgresDialect : PluginDialect
         ? $"{connectionString};Multiplexing=false"
         : connectionString;
 
-    // A proxy may send two statements to two servers.
-    public override string UpdateAndSelect(string table, string change, string row, string query) =>
-        $"WITH updated AS (UPDATE {table} SET {change} WHERE {row} RETURNING 1) SELECT (SELECT COUNT(*) FROM updated), {query}";
+    // A proxy may send an update and a query to two servers. The server's defaults could make the updates of one row abort each other, or
+    // hide the warning of a cancelled commit. Behind a pooler, only a transaction's own settings last.
+    public override string UpdateAndSelect(string table, string change, string row, string query) => $"""
+        BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL client_min_messages = warning;
+        WITH updated AS (UPDATE {table} SET {change} WHERE {row} RETURNING 1) SELECT (SELECT COUNT(*) FROM updated), {query};
+        COMMIT
+        """;
 
     public override string FindTable(JournalNames table) => $"SELECT to_regclass({Literal(NameOf(table))})::text";
 
