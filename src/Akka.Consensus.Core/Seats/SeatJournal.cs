@@ -129,7 +129,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         List<RowRange> written = [.. batches.Select(RowRange.Of)];
         foreach (var statement in Verify(written, attempt, Commits.Update(batches[^1].Stream, batches[^1].Last)))
             yield return statement;
-        if (!attempt.HasFailed && !written.TrueForAll(range => range.IsFull))
+        if (!attempt.HasFailed && !written.Zip(batches).All(of => IsStored(of.First, of.Second.Rows.Count)))
             attempt.Failure = NotOnThePrimary;
     }
 

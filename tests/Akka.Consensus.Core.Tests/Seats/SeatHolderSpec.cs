@@ -151,6 +151,22 @@ public sealed class SeatHolderSpec
     }
 
     [Fact]
+    public void A_standby_that_lacks_a_takeover_should_not_confirm_a_later_write()
+    {
+        TakeSpareSeat();
+        var (standby, outcome) = (_content, new Outcome());
+        Change(Table.With(Table.Seats[1].TakenBy(Other + 1, Wait, Table.Next)));
+
+        foreach (var statement in new SeatJournal(_holder, Settings.Commits).Write([new("log", 1, [[1]])], outcome))
+        {
+            _content = _content.After(statement)!;
+            (DatabaseContent.IsWrite(statement) ? _content : standby).Answer(statement);
+        }
+
+        Assert.Contains("was given up", outcome.Failure, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_release_should_first_write_scattered_rows_again()
     {
         TakeSpareSeat();

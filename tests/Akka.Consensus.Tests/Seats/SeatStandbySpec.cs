@@ -63,8 +63,6 @@ public sealed class SeatStandbySpec : TestBed, IDisposable
         var replica = await StartAsync($"{_servers.ConnectionTo(Database)};Username=shop", "seats.takeover-wait = 5s");
         await replica.TokenAsync();
         _servers.Execute(Database, "ALTER ROLE shop CONNECTION LIMIT 0");
-        _servers.Execute(Database,
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'shop' AND query NOT LIKE '%MAX(%'");
         var until = replica.Keeper.Read(holder => holder.HeldUntil);
         await UntilAsync(() => replica.Keeper.Read(holder => holder.HeldUntil) > until + TimeSpan.FromSeconds(2));
         _servers.Execute(Database, "ALTER ROLE shop CONNECTION LIMIT -1");
