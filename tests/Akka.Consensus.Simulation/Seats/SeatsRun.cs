@@ -129,7 +129,7 @@ internal sealed class SeatsRun
         World.Pass(Random.Between(1, Wait));
         if (Random.Percent(30) && !Scale(4))
             return;
-                if (Random.Percent(50))
+        if (Random.Percent(50))
             losses.GoBackTo(earlier);
         else
             losses.Delete();
