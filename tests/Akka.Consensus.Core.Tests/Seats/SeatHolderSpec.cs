@@ -263,7 +263,7 @@ public sealed class SeatHolderSpec
         Poll(TimeSpan.FromSeconds(1));
 
         Change(Table.With(Table.Seats[0].Released(new Farewell(IsDamaged: true)) with { Successor = 1, ReservedIn = Table.Next }));
-        Poll(TimeSpan.FromSeconds(2));
+        Poll(Settings.Patience);
 
         Assert.Contains("not available after all", _holder.Loss, StringComparison.Ordinal);
         Assert.True(Table.Seats[0].IsFree);

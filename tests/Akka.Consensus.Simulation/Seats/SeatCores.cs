@@ -28,6 +28,7 @@ internal enum SeatFlaw
     LatestSnapshotNotConfirmed,
     OwnRowsNotCounted,
     RowBeforeNotChecked,
+    LossBelievedFromARead,
     NeverAudits,
     NeverRewrites,
     SurvivorsOutliveARollback,
@@ -100,9 +101,12 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             base.Progress(seat) + (flaw == SeatFlaw.AddsOverlappingWaits ? seat.Waited : TimeSpan.Zero);
 
         protected override CheckSeats NewCheck(IReadOnlyList<RowRange> ranges, RowUpdate update) =>
-            flaw == SeatFlaw.ReadRenewsTheHold ? new CheckSeats(ranges) : base.NewCheck(ranges, update);
+            ReadsOnly(ranges) ? new CheckSeats(ranges) : base.NewCheck(ranges, update);
 
-        protected override bool IsCommitted(CheckSeats check) => flaw == SeatFlaw.ReadRenewsTheHold || base.IsCommitted(check);
+        protected override bool IsCommitted(CheckSeats check) => ReadsOnly(check.Ranges) || base.IsCommitted(check);
+
+        private bool ReadsOnly(IReadOnlyList<RowRange> ranges) =>
+            flaw == SeatFlaw.ReadRenewsTheHold || (flaw == SeatFlaw.LossBelievedFromARead && ranges.Count > 0);
     }
 
     private sealed class WrongChoice(long process, SeatSettings settings, SeatView view, SeatFlaw flaw)

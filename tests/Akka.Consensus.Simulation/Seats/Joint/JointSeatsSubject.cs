@@ -46,6 +46,7 @@ internal sealed class JointSeatsSubject : Subject
         InDuels("rule 4: messages leave without a hold", SeatFlaw.SendsWithoutAHold, "L1"),
         New("rule 7: every seat bootstraps", GroupFlaw.EverySeatBootstraps, SeatedGroup.OneGroup),
         New("rule 8: tokens not raised", GroupFlaw.TokensNotRaised, "L2"),
+        New("rule 10: rows never written again", SeatFlaw.NeverRewrites, Liveness.Rule(RowLosses.Repairs)),
         New("rule 11: no wait after a rollback", SeatFlaw.RollbackDoesNotWait, "L1"),
         New("rule 11: survivors outlive a rollback", SeatFlaw.SurvivorsOutliveARollback, Operations.Survivors),
         InDuels("silent seat never taken", SeatFlaw.NeverTakes, Liveness.Rule(Operations.Serves)),
