@@ -73,7 +73,7 @@ internal class Autopilot(Roster roster, GroupSettings settings)
         }).ToList();
         var spares = Spares(learners.Select(m => m.Id), present).ConvertAll(id => Describe(now, id, Availability.Available));
 
-        // No keep-alive is acknowledged during a change of voters, which takes several syncs. An optional one waits for fast disks.
+        // No lock is granted during a change of voters, which takes several syncs. An optional one waits for fast disks.
         var isCalm = monitor.HasLedFor(now, Times.Timeout) && !monitor.IsLogSlow(now);
         var mayImprove = IsAgreed(now, present, monitor) && (voters.Count < roster.Voters || isCalm);
         return (Policy.Replace(voters, spares) ?? (mayImprove ? Policy.Improve(voters, spares) : null)) is { } next

@@ -167,7 +167,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         if (present.IsChanging)
             return null;
 
-        // No keep-alive is acknowledged behind a stop-sign, so none is proposed while the votes for it would not arrive.
+        // No lock is granted and no read is answered behind a stop-sign, so none is proposed while the votes for it would not arrive.
         var voting = present.Voters.Where(voter => leader.Proposer.ProgressOf(voter) is { IsAlive: true });
         if (VoterPolicy.KeepsQuorum(present.Voters.Length, voting) && Autopilot.Plan(now, present, monitor) is { } plan
             && TryMakeStopSign(now, present with { Target = plan.Voters }, plan.Dropped) is { } next)

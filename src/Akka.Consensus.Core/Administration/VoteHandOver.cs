@@ -44,7 +44,9 @@ internal sealed class VoteHandOver(LeaderRole leader, Roster roster, bool hasSea
         var present = leader.Membership;
         var hasNoChoice = !present.IsChanging && present.Members.Length == present.Voters.Length
             && present.Voters.Length <= (hasSeats ? 1 : VoterPolicy.FewestTolerant) && !roster.ExpectsNewcomer(present);
-        var isLeaderless = now - (_lastLeaderAt ?? roster.StoppingSince) >= roster.Times.HandOverPatience;
+
+        // A former leader stays while it keeps the sessions alive, because the election of its successor is slow.
+        var isLeaderless = now - (_lastLeaderAt ?? roster.StoppingSince) >= roster.Times.HandOverPatience && !leader.Fallback.IsInUse(now);
         var isOverdue = now - roster.StoppingSince >= roster.Times.LongestHandOver;
         return _advice == Advice.Wait && (roster.Voters == 0 || hasNoChoice || isLeaderless || isOverdue) ? Advice.None : _advice;
     }

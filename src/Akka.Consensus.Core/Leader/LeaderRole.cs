@@ -54,7 +54,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     public TimeSpan LongestSession => watches.OfType<SessionMonitor>().FirstOrDefault()?.LongestTimeToLive ?? TimeSpan.Zero;
 
     /// <summary>Keeps sessions alive while the log makes no progress.</summary>
-    public SessionFallback Fallback { private get; init; } = new(settings);
+    public SessionFallback Fallback { get; init; } = new(settings);
 
     /// <summary>If set, a sole voter begins its first ballot with a <see cref="BeginEpoch"/> that has this floor.</summary>
     public long? ResetFloor { private get; set; }
@@ -163,7 +163,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 HandOver(now, effects);
                 break;
             case AcceptedBallot report:
-                foreach (var confirmed in Fallback.Receive(from.Node, report, proposer, _applied))
+                foreach (var confirmed in Fallback.Receive(now, from.Node, report, proposer, _applied))
                     _ = watches.Any(watch => watch.Answer(confirmed, propose: _ => false, effects));
                 break;
             case LearnerStarted:
@@ -242,7 +242,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         }
 
         AnswerConfirmed(now, effects);
-        Fallback.Tick(effects);
+        Fallback.Tick(now, proposer, effects);
         HandOver(now, effects);
         if (CanAnswer() && !handOver.IsUnderWay)
         {
@@ -290,7 +290,6 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         quorum = QuorumOf(membership);
         election.Reconfigure(quorum);
         proposer.Reconfigure(quorum);
-        Fallback.End();
         ClearLeaderState();
         if (!hasJustBegun || membership.FirstLeader is not { } first)
             return;

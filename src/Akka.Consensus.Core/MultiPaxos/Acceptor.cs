@@ -122,7 +122,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
             case Commit commit when VotesIn(commit.Ballot) && CheckBallot(from, commit.Ballot, effects):
                 OnCommit(from, commit, effects);
                 break;
-            case GetAcceptedBallot(var ballot, var round) when VotesIn(ballot):
+            case GetAcceptedBallot(var ballot, var round) when MayVote && !MayHaveForgottenBallotAfter(ballot):
                 effects.Send(from, new AcceptedBallot(ballot, round, Accepted, state.Mark));
                 break;
             case CatchUp catchUp when VotesIn(catchUp.Ballot) && CheckBallot(from, catchUp.Ballot, effects):
@@ -203,6 +203,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     /// just after the leader has found it caught up. Then it still takes the log up to the stop-sign, because the group counts on its vote.
     /// </summary>
     private bool IsFull => IsTooLong && !Membership.IsVoter(self) && !_follower.IsAwaited;
+
+    /// <summary>A snapshot that replaces the log erases the accepted ballot. Then only the promise limits what it may have been.</summary>
+    private bool MayHaveForgottenBallotAfter(Ballot ballot) => Accepted == Ballot.Zero && Promised > ballot;
 
     private void OnLocalLearnerFetch(Fetch asked, Effects effects)
     {

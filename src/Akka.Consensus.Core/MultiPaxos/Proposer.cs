@@ -51,8 +51,8 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     /// <summary>Whether this ballot ends with a stop-sign. Other voters may choose the entries after it, without its knowledge.</summary>
     public virtual bool IsSealed => Phase is Phase.Leading { IsSealed: true };
 
-    /// <summary>The last ballot in which this proposer has proposed a stop-sign. It outlasts a resignation.</summary>
-    public Ballot SealedBallot { get; private set; } = Ballot.Zero;
+    /// <summary>The last stop-sign that was proposed here: its ballot, and the voters after it. It outlasts a resignation.</summary>
+    public (Ballot Ballot, Quorum Next)? LastStopSign { get; private set; }
 
     /// <summary>The quorum rounds by which this leader checks that it still leads.</summary>
     public QuorumRounds Rounds { get; private set; } = new(quorum);
@@ -138,8 +138,8 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     {
         if (Phase is not Phase.Leading leading || IsSealed || !_pending.TryAdd(command))
             return false;
-        if (command is Reconfigure { IsStopSign: true })
-            (leading.IsSealed, SealedBallot) = (true, Ballot);
+        if (command is Reconfigure { IsStopSign: true } stopSign)
+            (leading.IsSealed, LastStopSign) = (true, (Ballot, stopSign.Next.ToQuorum()));
         return true;
     }
 

@@ -30,6 +30,9 @@ internal sealed class QuorumRounds(Quorum quorum)
     {
         Invariant.Require(round <= Begun, "a round is answered after it began");
         _answered[member] = Math.Max(_answered.GetValueOrDefault(member), round);
-        Confirmed = Math.Max(Confirmed, quorum.ReachedInPhase2(m => _answered.GetValueOrDefault(m)));
+        Confirmed = Math.Max(Confirmed, ConfirmedBy(quorum));
     }
+
+    /// <summary>The newest round that a quorum of these voters has answered.</summary>
+    public long ConfirmedBy(Quorum voters) => voters.ReachedInPhase2(m => _answered.GetValueOrDefault(m));
 }

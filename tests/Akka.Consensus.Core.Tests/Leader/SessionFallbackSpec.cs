@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
@@ -11,10 +13,12 @@ public sealed class SessionFallbackSpec
     private static readonly NodeId[] Members = LeaderRoleOfThree.Members;
 
     private readonly LeaderRoleOfThree _node = new();
+    private readonly Ballot _established;
 
     public SessionFallbackSpec()
     {
         _node.Establish();
+        _established = _node.Ballot;
         var session = new SessionView(new SessionId(5), LeaderRoleOfThree.Client, TimeSpan.FromSeconds(10));
         _node.Receive(RoleAddress.Learner(Members[0]), new Applied(LogIndex.Zero, IsWhole: true, [new WatchedSession(session, default)]));
     }
@@ -38,13 +42,58 @@ public sealed class SessionFallbackSpec
     [Fact]
     public void It_should_not_be_acknowledged_after_a_silence_was_proposed() => Assert.False(IsAcknowledged(afterTicks: 60));
 
-    [Fact]
-    public void It_should_not_be_acknowledged_after_a_stop_sign_was_proposed()
+    [Theory]
+    [InlineData("bc", true)]
+    [InlineData("abd", true)]
+    [InlineData("ab", false)]
+    [InlineData("bd", false)]
+    public void After_a_stop_sign_it_should_need_a_quorum_of_the_former_and_of_the_next_voters(string reporting, bool isAcknowledged)
     {
-        _node.Role.Proposer.Propose(new Reconfigure(Membership.Founded(Members[1..]), IsStopSign: true));
-        _node.Role.Proposer.Resign();
+        HandOverVote();
 
-        Assert.False(IsAcknowledged());
+        var asked = KeepAlive().Where(effect => effect.Message is GetAcceptedBallot).Select(effect => effect.To.Name);
+        var answers = reporting.SelectMany(id => Report(new NodeId($"{id}"), _node.Ballot)).ToList();
+
+        Assert.Equal(["a", "b", "c", "d"], asked);
+        Assert.Equal(isAcknowledged, answers.Exists(effect => effect.Message is KeepAliveAnswer));
+    }
+
+    [Fact]
+    public void It_should_not_be_acknowledged_if_a_ballot_of_the_next_configuration_is_accepted()
+    {
+        HandOverVote();
+        KeepAlive();
+
+        Assert.Empty(Report(Members[1], _node.Ballot));
+        Assert.Empty(Report(Members[2], new Ballot(1, Members[2], Configuration: 1)));
+    }
+
+    [Fact]
+    public void The_former_leader_should_stop_asking_voters_that_never_answer()
+    {
+        HandOverVote();
+        KeepAlive();
+
+        Assert.DoesNotContain(_node.Tick(100), effect => effect.Message is GetAcceptedBallot);
+    }
+
+    [Theory]
+    [InlineData("bc", 20, Advice.Wait)]
+    [InlineData("b", 20, Advice.None)]
+    [InlineData("bc", 70, Advice.None)]
+    internal void A_stopping_leader_should_wait_longer_while_it_keeps_sessions_alive(string reporting, int ticks, Advice advice)
+    {
+        var second = TimeSpan.FromSeconds(1);
+        var handOver = new VoteHandOver(_node.Role, new Roster(Members[0], new Bootstrap(Members[0], voters: 3, second), second));
+        handOver.Begin(_node.Now);
+        HandOverVote();
+
+        KeepAlive(afterTicks: ticks);
+        foreach (var id in reporting)
+            Report(new NodeId($"{id}"), _node.Ballot);
+        _node.Tick(20);
+
+        Assert.Equal(advice, handOver.StateAt(_node.Now));
     }
 
     [Fact]
@@ -75,13 +124,31 @@ public sealed class SessionFallbackSpec
         Assert.True(IsAcknowledged(afterTicks: 1));
     }
 
-    private bool IsAcknowledged(Ballot? accepted = null, JournalMark journal = default, int afterTicks = 20)
+    /// <summary>The stop-sign that gives the leader's vote to d is proposed and chosen.</summary>
+    private void HandOverVote()
+    {
+        var (present, learner) = (Membership.Founded(Members), new Member(new NodeId("d"), MemberRole.Learner, LogIndex.Zero, Journal: 0));
+        var planned = present with { Members = [.. present.Members, learner], Target = [.. Members[1..], learner.Id] };
+        var next = planned.Seal(new LogIndex(1), firstLeader: Members[1], dropped: MemberRole.Learner);
+        _node.Role.Proposer.Propose(new Reconfigure(next, IsStopSign: true));
+        _node.Receive(RoleAddress.Acceptor(Members[0]), new VotingStatus(IsAdmitted: true) { Membership = next });
+    }
+
+    /// <returns>The effects of the tick after the keep-alive.</returns>
+    private List<Effect> KeepAlive(int afterTicks = 20)
     {
         _node.Tick(afterTicks);
         _node.Receive(RoleAddress.Client(LeaderRoleOfThree.Client), new KeepAlive(LeaderRoleOfThree.Client, new SessionId(5), 1, []));
-        var (ballot, round) = _node.Tick().Select(effect => effect.Message).OfType<GetAcceptedBallot>().First();
-        Assert.Empty(_node.Receive(RoleAddress.Acceptor(Members[0]), new AcceptedBallot(ballot, round, ballot, default)));
-        return _node.Receive(RoleAddress.Acceptor(Members[1]), new AcceptedBallot(ballot, round, accepted ?? ballot, journal))
-            .Exists(effect => effect.Message is KeepAliveAnswer);
+        return _node.Tick();
+    }
+
+    private List<Effect> Report(NodeId from, Ballot accepted, JournalMark journal = default) =>
+        _node.Receive(RoleAddress.Acceptor(from), new AcceptedBallot(_established, Round: 1, accepted, journal));
+
+    private bool IsAcknowledged(Ballot? accepted = null, JournalMark journal = default, int afterTicks = 20)
+    {
+        Assert.Contains(KeepAlive(afterTicks), effect => effect.Message is GetAcceptedBallot);
+        Assert.Empty(Report(Members[0], _established));
+        return Report(Members[1], accepted ?? _established, journal).Exists(effect => effect.Message is KeepAliveAnswer);
     }
 }

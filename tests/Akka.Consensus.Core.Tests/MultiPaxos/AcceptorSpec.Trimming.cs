@@ -87,6 +87,18 @@ public sealed partial class AcceptorSpec
                 Assert.Single(Receive(new Fetch(Ballot(1), new LogIndex(2), new LogIndex(4)), who)).Message);
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void A_former_leader_should_get_no_report_if_a_snapshot_may_have_erased_a_later_ballot(long asking, bool isReported)
+    {
+        Receive(new Prepare(Ballot(2)));
+        Receive(Accept(2, 0, 0, Entry(1)));
+        Receive(new Snapshotted(new LogIndex(5), LogAt(5)), RoleAddress.Learner(Self));
+
+        Assert.Equal(isReported, Receive(new GetAcceptedBallot(Ballot(asking), Round: 1)).Exists(e => e.Message is AcceptedBallot));
+    }
+
     [Fact(DisplayName = "A snapshot beyond the end of the log should replace the log and clear the accepted ballot")]
     public void A_snapshot_beyond_the_log_should_stand_for_the_entries_before_it()
     {

@@ -26,6 +26,8 @@ internal enum FleetFlaw
     SlowLeaderAlwaysGivesWay,
     FixedPatience,
     ShrinksForARestart,
+    KeepAlivesWaitBehindAStopSign,
+    NextVotersNotAsked,
 }
 
 /// <summary>Cores that lack one of the rules that a <see cref="FleetRun"/> checks.</summary>
@@ -58,8 +60,16 @@ internal sealed class WrongFleet(FleetFlaw flaw) : MembersCores
 
     private sealed class WrongFallback(GroupSettings settings, FleetFlaw flaw) : SessionFallback(settings)
     {
-        public override bool TryAdd(TimeSpan now, KeepAlive message) =>
-            flaw != FleetFlaw.KeepAlivesWaitForTheDisk && base.TryAdd(now, message);
+        private bool _isOff = flaw == FleetFlaw.KeepAlivesWaitForTheDisk;
+
+        public override bool TryAdd(TimeSpan now, KeepAlive message) => !_isOff && base.TryAdd(now, message);
+
+        protected override Quorum? NextVoters(Ballot ballot, Proposer proposer)
+        {
+            var next = base.NextVoters(ballot, proposer);
+            _isOff |= flaw == FleetFlaw.KeepAlivesWaitBehindAStopSign && next is not null;
+            return flaw == FleetFlaw.NextVotersNotAsked ? null : next;
+        }
 
         protected override bool MayBeginTerm(Ballot ballot) => flaw == FleetFlaw.RoundsStartAgain || base.MayBeginTerm(ballot);
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
@@ -20,6 +21,8 @@ internal enum FleetEpisode
     Roll,
     ScaleDown,
     Overlap,
+    SlowHandOver,
+    SplitHandOver,
 }
 
 /// <summary>
@@ -47,6 +50,8 @@ internal sealed partial class FleetRun
         [.. new[] { 0.3, 0.6, 0.9, 1.2, 2, 3, 5, 8, 15 }.Select(seconds => (long)(seconds * Second)), Node.Forever];
 
     private static readonly long[] UsableSyncTimes = [Schedule.Millisecond, .. SyncTimes.Where(time => time <= SlowestUsableSync)];
+
+    private static readonly long[] HandOverSyncTimes = [.. new[] { 0.6, 0.9, 1.2, 1.5 }.Select(seconds => (long)(seconds * Second))];
 
     private readonly Observations _seen = new();
     private readonly Prng _random;
@@ -110,7 +115,7 @@ internal sealed partial class FleetRun
         Action[] episodes =
         [
             Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, CutOffLeader, DelayMessages, SlowDisks, VaryDisks,
-            ElectOnSlowDisks, Roll, ScaleDown, Overlap, Overlap, Stop, Stop,
+            ElectOnSlowDisks, Roll, ScaleDown, Overlap, HandOverSlowly, SplitDuringHandOver, Overlap, Stop, Stop,
         ];
         for (var left = only is null ? 3 : 1; left > 0; left--)
         {
@@ -236,6 +241,43 @@ internal sealed partial class FleetRun
         _world.Pass(_random.Between(0, 5 * Second));
         (_cluster.Leader ?? Voters[0]).Crash();
         DemandGrant(within: 60 * Second);
+    }
+
+    /// <summary>The leader gives its vote to a learner. That takes five syncs in a row, together longer than the sessions last.</summary>
+    private void HandOverSlowly() => KeepSessions(() =>
+    {
+        if (StopLeaderOnSlowDisks() is not null)
+            _world.Pass(20 * Second);
+    });
+
+    /// <summary>A majority of the former voters, with their leader, is cut off just when the next configuration can begin without it.</summary>
+    private void SplitDuringHandOver()
+    {
+        var (former, configuration) = (Voters, Membership.Configuration);
+        if (StopLeaderOnSlowDisks() is not { } leader)
+            return;
+        for (var end = _world.Schedule.Now + 5 * Second; _world.Schedule.Now < end && !Voters.TrueForAll(KnowsStopSign);)
+            _world.Pass(10 * Schedule.Millisecond);
+        var cutOff = Some(former.Except([leader]), former.Count / 2).Append(leader).ToList();
+        foreach (var pod in Pods.Except(cutOff))
+        {
+            Fleet.SlowDisk(pod, Schedule.Millisecond);
+            cutOff.ForEach(other => _fleet.Cut(pod, other));
+        }
+
+        _world.Pass(20 * Second);
+
+        bool KnowsStopSign(Node pod) => (_cluster.RoleOf(pod, Role.Acceptor).Core as Acceptor)?.Membership.Configuration > configuration;
+    }
+
+    /// <returns>The leader; null if nothing is done, because no learner could take its vote.</returns>
+    private Node? StopLeaderOnSlowDisks()
+    {
+        if (_cluster.Leader is not { } leader || !Membership.With(MemberRole.Learner).Any(m => Pods.Contains(_cluster.NodeOf(m.Id))))
+            return null;
+        SlowAllDisks(HandOverSyncTimes);
+        _fleet.Stop(leader);
+        return leader;
     }
 
     /// <returns>The longest sync time.</returns>
