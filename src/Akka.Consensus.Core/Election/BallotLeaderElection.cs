@@ -70,6 +70,9 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <summary>The version that a voter last reported; null if it has not answered in this configuration.</summary>
     public int? VersionOf(NodeId node) => node == self ? Versions.Current : _heard.GetValueOrDefault(node).Reply?.Version;
 
+    /// <summary>Whether another voter has replied to a heartbeat in this configuration.</summary>
+    public bool HasReplied(NodeId node) => _heard.ContainsKey(node);
+
     /// <summary>Reports a ballot seen in the log's messages. The next ballot of this node will be higher.</summary>
     public void ObserveBallot(Ballot ballot)
     {

@@ -35,8 +35,11 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     // The local acceptor's last report. While it is false, this node answers no heartbeat of its configuration and starts no ballot.
     private bool _isAdmitted;
 
-    // Until then, the first leader of a new configuration has precedence. At most half an election timeout ahead.
+    // Until then, clients are sent to the first leader of a new configuration. At most half an election timeout ahead.
     private TimeSpan _deferUntil = TimeSpan.MinValue;
+
+    // Null unless this node has seen its configuration begin, with another node as the first leader.
+    private FirstLeaderPrecedence? _precedence;
 
     // The leader under which the learner got the first query that may still wait there; null if there is no such query.
     private Ballot? _heldUnder;
@@ -128,6 +131,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     {
         if (message is KeepAlive alive && IsAcceptable(alive) && Fallback.TryAdd(now, alive))
             Hear(now, alive);
+        if (message is Heartbeat or HeartbeatReply)
+            _precedence?.Hear(now, from.Node);
         switch (message)
         {
             case VotingStatus standing:
@@ -220,7 +225,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         if (election.IsContent && election.Leader.Node != self)
             _changes.Observe(now, election.Leader);
         handOver.Tick(now, election.IsContent);
-        var defers = now < _deferUntil && Membership.FirstLeader != self && proposer.Phase is Phase.Idle;
+        var defers = proposer.Phase is Phase.Idle && _precedence?.Applies(now, election) == true;
         var isSlow = proposer.IsStalled(now, node => election.Hears(now, node));
         var isStalled = !Votes || defers || isSlow || IsUnresponsive(now) || handOver.IsOver;
         election.IsStartingBallot = proposer.AwaitsFirstPromise;
@@ -291,13 +296,20 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         election.Reconfigure(quorum);
         proposer.Reconfigure(quorum);
         ClearLeaderState();
+        _precedence = null;
         if (!hasJustBegun || membership.FirstLeader is not { } first)
             return;
         _deferUntil = now + settings.ElectionTimeout / 2;
         if (first != self)
+        {
+            _precedence = new FirstLeaderPrecedence(first, now, isNewVoter: !membership.Former.Contains(self), settings.ElectionTimeout);
             _waiting.Redirect(first, effects);
+        }
         else if (Votes && !handOver.IsLeaving)
+        {
             Lead(election.Lead(), handedOverBy: null, effects);
+        }
+
         election.Ask(effects);
     }
 
