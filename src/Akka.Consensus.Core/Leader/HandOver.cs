@@ -11,15 +11,15 @@ namespace Akka.Consensus.Core.Leader;
 /// </summary>
 /// <remarks>
 /// Ongaro, "Consensus: Bridging Theory and Practice" (2014), §3.10. Safety does not depend on it: any node may start a ballot at any time.
-/// A node that was asked to leave keeps voting until it stops, but does not lead. If there is no leader for an election timeout, the
-/// request counts as withdrawn. Not thread-safe.
+/// A node that was asked to leave keeps voting until it stops, but does not lead. If there is no leader for as long as a transfer may
+/// take, the request counts as withdrawn. Not thread-safe.
 /// </remarks>
 internal class HandOver(GroupSettings settings)
 {
-    private readonly TimeSpan _limit = settings.ElectionTimeout;
-    private readonly TimeSpan _patience = settings.ElectionTimeout / 4;
+    private readonly QuorumLatency _latency = new(memory: 10 * settings.ElectionTimeout);
     private readonly SortedSet<NodeId> _asked = [];
-    private readonly StallDetector _leaderless = new(settings.ElectionTimeout);
+    private TimeSpan? _leaderlessSince;
+    private TimeSpan _patience;
     private Step _step;
     private TimeSpan _began;
     private TimeSpan? _askedAt;
@@ -48,6 +48,8 @@ internal class HandOver(GroupSettings settings)
     /// <summary>For how many state machines a node could not answer. The fewer, the earlier it is asked.</summary>
     public Func<NodeId, int> Drawbacks { private get; set; } = _ => 0;
 
+    private TimeSpan Limit => 4 * _patience;
+
     /// <summary>Starts the transfer: this node is about to stop.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="isLeader">Whether this node leads. If not, there is nothing to transfer.</param>
@@ -61,7 +63,12 @@ internal class HandOver(GroupSettings settings)
         _step = isLeader ? Step.Draining : Step.Over;
         _began = now;
         _asked.Clear();
-        _leaderless.Reset();
+        _leaderlessSince = null;
+
+        // A successor must store its ballot and get a promise before this node can notice it. If the next follower were asked sooner, or
+        // this node led again, their ballots would compete. So the wait follows the speed of the group.
+        var (shortest, longest) = (settings.ElectionTimeout / 4, settings.ElectionTimeout);
+        _patience = isLeader ? TimeSpan.FromTicks(Math.Clamp(3 * _latency.Slowest.Ticks, shortest.Ticks, longest.Ticks)) : shortest;
     }
 
     /// <summary>Takes the next step if possible, or gives up. Call this after every event that may allow a step.</summary>
@@ -71,9 +78,11 @@ internal class HandOver(GroupSettings settings)
     /// <param name="effects">Takes the messages.</param>
     public void Proceed(TimeSpan now, Proposer proposer, Func<NodeId, bool> hears, Effects effects)
     {
+        if (proposer.IsEstablished)
+            _latency.Observe(now, proposer.Rounds);
         if (!IsUnderWay)
             return;
-        if (!proposer.IsEstablished || now - _began >= _limit)
+        if (!proposer.IsEstablished || now - _began >= Limit)
             End();
         else if (_step == Step.Draining)
             Drain(now, proposer, hears, effects);
@@ -88,11 +97,11 @@ internal class HandOver(GroupSettings settings)
             _askedAt = null;
     }
 
-    /// <summary>If this node has not stopped and there is no leader for an election timeout, it may lead again.</summary>
+    /// <summary>If this node has not stopped and there is no leader for too long, it may lead again.</summary>
     public void Tick(TimeSpan now, bool isContent)
     {
-        _leaderless.Observe(now, isWaiting: IsOver && !isContent, hasMoved: false);
-        if (_leaderless.IsStalled(now))
+        _leaderlessSince = IsOver && !isContent ? _leaderlessSince ?? now : null;
+        if (now - _leaderlessSince >= Limit)
             _step = Step.Staying;
     }
 

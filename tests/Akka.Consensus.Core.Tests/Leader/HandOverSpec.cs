@@ -80,6 +80,42 @@ public sealed class HandOverSpec
         Assert.False(_node.Role.HasLeft);
     }
 
+    [Theory]
+    [InlineData(3, 9)]
+    [InlineData(20, 10)]
+    public void A_successor_should_get_the_more_time_the_slower_the_quorum_has_answered(int answerTicks, int successorTicks)
+    {
+        LeaveAfterSlowAnswers(answerTicks);
+
+        for (var tick = 1; tick < successorTicks; tick++)
+            Assert.Null(TakeOverIn(_node.Tick(1, HeartbeatsOfFollowers)));
+
+        Assert.Equal(RoleAddress.Proposer(Third), TakeOverIn(_node.Tick(1, HeartbeatsOfFollowers))?.To);
+    }
+
+    [Fact]
+    public void Slow_answers_should_be_forgotten()
+    {
+        LeaveAfterSlowAnswers(answerTicks: 3, calmTicks: 110);
+
+        Assert.Equal(RoleAddress.Proposer(Third), TakeOverIn(_node.Tick(3, HeartbeatsOfFollowers))?.To);
+    }
+
+    [Fact]
+    public void A_leader_that_has_left_a_slow_group_should_not_compete_with_its_successors()
+    {
+        LeaveAfterSlowAnswers(answerTicks: 20);
+        var own = _node.Ballot;
+        _node.Tick(20, HeartbeatsOfFollowers);
+        Assert.True(_node.Role.HasLeft);
+
+        _node.Tick(35, () => _node.Hear(own, isContent: false));
+        Assert.Equal(own, _node.Ballot);
+
+        _node.Tick(10, () => _node.Hear(own, isContent: false));
+        Assert.True(_node.Ballot > own);
+    }
+
     [Fact]
     public void When_all_refuse_the_leader_should_go_without_waiting_and_not_lead_on()
     {
@@ -183,6 +219,22 @@ public sealed class HandOverSpec
     [Fact]
     public void Who_hears_no_quorum_should_not_take_over() =>
         Assert.Equal(new TakeOverRefused(Theirs), Assert.Single(_node.Receive(RoleAddress.Proposer(Second), new TakeOver(Theirs))).Message);
+
+    private void LeaveAfterSlowAnswers(int answerTicks, int calmTicks = 0)
+    {
+        _node.Establish();
+        _node.Receive(RoleAddress.Learner(LeaderRoleOfThree.Members[0]), new Applied(LogIndex.Zero, IsWhole: true, []));
+        _node.Accept(LeaderRoleOfThree.Members[0], 0);
+        _node.Tick(1 + answerTicks, () => _node.Hear(_node.Ballot));
+        HeartbeatsOfFollowers();
+        for (var tick = 0; tick < calmTicks; tick++)
+        {
+            _node.Tick();
+            HeartbeatsOfFollowers();
+        }
+
+        Assert.Equal(RoleAddress.Proposer(Second), TakeOverIn(_node.Leave())?.To);
+    }
 
     private void Follow() => _node.Tick(2, () => _node.Hear(Theirs));
 
