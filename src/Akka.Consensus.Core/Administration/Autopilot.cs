@@ -76,7 +76,10 @@ internal class Autopilot(Roster roster, GroupSettings settings)
         // No lock is granted during a change of voters, which takes several syncs. An optional one waits for fast disks.
         var isCalm = monitor.HasLedFor(now, Times.Timeout) && !monitor.IsLogSlow(now);
         var mayImprove = IsAgreed(now, present, monitor) && (voters.Count < roster.Voters || isCalm);
-        return (Policy.Replace(voters, spares) ?? (mayImprove ? Policy.Improve(voters, spares) : null)) is { } next
+
+        // With seats, further voters add no copy of the state, so there is no hurry. Two slow ones would stop a healthy single voter.
+        var warm = spares.FindAll(spare => !settings.HasSeats || monitor.HasKeptUp(now, spare.Id, Times.WarmUp));
+        return (Policy.Replace(voters, spares) ?? (mayImprove ? Policy.Improve(voters, warm) : null)) is { } next
             ? new VoterPlan(next, MemberRole.Learner)
             : null;
     }
@@ -93,6 +96,9 @@ internal class Autopilot(Roster roster, GroupSettings settings)
             && VoterPolicy.KeepsQuorum(present.Former.Length, former.Where(m => monitor.HasHandedOver(m) || !monitor.IsStopped(now, m)))
             && !monitor.HasLedFor(now, isUrgent ? Times.HandOverPatience : Times.Swap);
     }
+
+    /// <summary>Whether a node has said that it has only just started, or returned from an outage.</summary>
+    public bool IsOnProbation(TimeSpan now, NodeId node) => roster.Find(now, node) is { IsOnProbation: true };
 
     /// <summary>What to tell a stopping node. Call this only while no change of members is proposed and not yet applied.</summary>
     public virtual Advice AdviseStop(TimeSpan now, NodeId node, Membership present, MemberMonitor monitor)

@@ -15,6 +15,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     private readonly SortedDictionary<NodeId, TimeSpan> _heardAt = [];
     private readonly SortedDictionary<NodeId, (TimeSpan First, TimeSpan Last)> _probed = [];
     private readonly SortedDictionary<NodeId, TimeSpan> _fullSince = [];
+    private readonly SortedDictionary<NodeId, TimeSpan> _behindAt = [];
     private readonly HashSet<RoleAddress> _ready = [];
     private (TimeSpan At, LogIndex Committed) _sample = (electedAt, leader.Proposer.Committed);
 
@@ -40,13 +41,19 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         }
 
         foreach (var id in _heardAt.Keys.Where(id => membership.Find(id) is null).ToList())
+        {
             _heardAt.Remove(id);
+            _behindAt.Remove(id);
+        }
+
         Role[] asked = !membership.Former.IsEmpty ? [Role.RegisterAcceptor, Role.Coordinator, Role.CommitAcceptor]
             : membership.With(MemberRole.Leaving).Any() ? [Role.Coordinator, Role.CommitAcceptor]
             : [];
         foreach (var member in membership.Members)
         {
             _heardAt.TryAdd(member.Id, now);
+            if (!_behindAt.TryAdd(member.Id, now) && !IsCaughtUp(now, member))
+                _behindAt[member.Id] = now;
 
             // A leaving member that cannot store its stop-sign, with a full disk say, would never get ready.
             if (ProgressOf(now, member) is { IsHeard: true } progress
@@ -135,6 +142,9 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     /// <summary>Whether a member answers, knows that it is one, lacks only the newest entries, and can take them.</summary>
     public bool IsCaughtUp(TimeSpan now, Member member) => ReportOf(now, member.Id) is not { IsFull: true }
         && ProgressOf(now, member) is { IsHeard: true } progress && progress.Reached >= LogIndex.Max(_recent, member.Since);
+
+    /// <summary>Whether this leader has found a member caught up on every tick for some time.</summary>
+    public bool HasKeptUp(TimeSpan now, NodeId id, TimeSpan time) => now - _behindAt.GetValueOrDefault(id, now) >= time;
 
     /// <summary>Whether a learner has taken no entries for longer than a snapshot under way would explain.</summary>
     public bool StaysFull(TimeSpan now, NodeId id) =>

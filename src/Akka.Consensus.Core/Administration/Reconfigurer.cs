@@ -148,7 +148,8 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         var ready = voters.FindAll(m => Monitor(now).IsCaughtUp(now, m));
         if (ready.Count <= voters.Count / 2 || voters.Except(ready).Any(m => m.Role != MemberRole.Voter))
             return null;
-        return planned.Seal(NextIndex, ready.MaxBy(m => (m.Id == self, m.Role == MemberRole.Voter))!.Id, dropped);
+        var firstLeader = ready.MaxBy(m => (m.Id == self, m.Role == MemberRole.Voter, !Autopilot.IsOnProbation(now, m.Id)))!;
+        return planned.Seal(NextIndex, firstLeader.Id, dropped);
     }
 
     /// <summary>A leaving member stays while it runs and a transaction may need it.</summary>

@@ -15,6 +15,9 @@ internal sealed record VoterTimes(TimeSpan Timeout)
     /// <summary>The longest that a node waits for its vote to be handed over.</summary>
     public TimeSpan LongestHandOver => 9 * Timeout;
 
+    /// <summary>With seats, how long a learner must keep up with the log before it gets a vote that the group does not need.</summary>
+    public TimeSpan WarmUp => 3 * Timeout;
+
     /// <summary>A node that has not responded for this long counts as stopped.</summary>
     public TimeSpan Stopped => 5 * Timeout;
 

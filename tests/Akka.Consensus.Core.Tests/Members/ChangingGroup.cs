@@ -17,16 +17,29 @@ internal sealed class ChangingGroup
     private readonly LeaderRoleOfThree _node = new();
     private readonly Reconfigurer _reconfigurer;
 
-    public ChangingGroup(Membership membership, GroupSettings? settings = null, FounderMaps? maps = null)
+    public ChangingGroup(Membership membership, GroupSettings? settings = null, FounderMaps? maps = null, int voters = 0)
     {
-        _reconfigurer = new Reconfigurer(Self, _node.Role, settings ?? new GroupSettings()) { Maps = maps ?? FounderMaps.None };
-        _node.Receive(RoleAddress.Acceptor(Self), new VotingStatus(IsAdmitted: true) { Membership = membership });
+        var (limits, status) = (settings ?? new GroupSettings(), new VotingStatus(IsAdmitted: true) { Membership = membership });
+        Roster = new Roster(Self, new Bootstrap(Self, voters, limits.ElectionTimeout), limits.ElectionTimeout);
+        Roster.Observe(status);
+        _reconfigurer = new Reconfigurer(Self, _node.Role, limits)
+        {
+            Maps = maps ?? FounderMaps.None,
+            Autopilot = new Autopilot(Roster, limits),
+        };
+        _node.Receive(RoleAddress.Acceptor(Self), status);
         _node.Establish();
         _node.Receive(RoleAddress.Learner(Self), new Applied(LogIndex.Zero, IsWhole: true, []));
 
         // The answers to the election must not count.
         _node.StandStill(TimeSpan.FromSeconds(2));
     }
+
+    /// <summary>The leader's roster. The nodes have names if the constructor got a number of voters.</summary>
+    public Roster Roster { get; }
+
+    /// <summary>What the other nodes say about themselves.</summary>
+    public Dictionary<string, Hello> Greetings { get; } = [];
 
     /// <summary>The versions of the other voters that answer.</summary>
     public Dictionary<string, int> Voters { get; } = new() { ["b"] = Versions.Current, ["c"] = Versions.Current };
@@ -49,12 +62,12 @@ internal sealed class ChangingGroup
     public static MembershipChange Change(string voters = "", string removed = "") =>
         new([.. voters.Select(id => new NodeId($"{id}"))], [], [.. removed.Select(id => new NodeId($"{id}"))]);
 
-    /// <summary>Lets ten election timeouts pass. An operator repeats a change until it is refused.</summary>
+    /// <summary>Lets time pass, ten ticks for each election timeout. An operator repeats a change until it is refused.</summary>
     /// <returns>The refusal.</returns>
-    public string? Run(MembershipChange? change = null)
+    public string? Run(MembershipChange? change = null, int ticks = 100)
     {
         var (effects, refusal) = (new Effects(), (string?)null);
-        for (var tick = 0; tick < 100 && refusal is null; tick++)
+        for (var tick = 0; tick < ticks && refusal is null; tick++)
         {
             _node.StandStill(TimeSpan.FromMilliseconds(100));
             Answer();
@@ -75,6 +88,8 @@ internal sealed class ChangingGroup
                 new HeartbeatReply(Ballot.Zero, _node.Ballot, IsContent: true) { Version = version });
         }
 
+        foreach (var (id, hello) in Greetings)
+            Roster.Receive(_node.Now, new NodeId(id), hello, new Effects());
         foreach (var (id, report) in Others)
             _reconfigurer.Receive(_node.Now, RoleAddress.Acceptor(new NodeId(id)), report);
     }
