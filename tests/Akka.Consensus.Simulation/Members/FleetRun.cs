@@ -250,7 +250,7 @@ internal sealed partial class FleetRun
             _world.Pass(20 * Second);
     });
 
-    /// <summary>A majority of the former voters, with their leader, is cut off just when the next configuration can begin without it.</summary>
+    /// <summary>The leader and a majority of the former voters are cut off, just when the next configuration can begin.</summary>
     private void SplitDuringHandOver()
     {
         var (former, configuration) = (Voters, Membership.Configuration);
