@@ -40,6 +40,15 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     // The row of the table since which the node may read its journal.
     private long? _openedIn;
 
+    /// <summary>The seat that this holder keeps for the holder of the process's own seat; null in that one.</summary>
+    public Seat? Borrowed
+    {
+        private get;
+        init => (field, Seat, Phase) = (value, value, value is null ? SeatPhase.Choosing : SeatPhase.Held);
+    }
+
+    public SeatLoans Loans { get; init; } = new(process, settings, view);
+
     public SeatView View => view;
 
     public RowRepair Repair => repair;
@@ -82,12 +91,15 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public bool MustStopLast => Phase == SeatPhase.Held && Node.Membership.Voters is [var only] && only == Seat!.Id
         && Peers.Any(seat => seat.IsStopping);
 
-    public static SeatHolder Create(long process, SeatSettings settings)
+    public static SeatHolder Create(long process, SeatSettings settings, Seat? borrowed = null)
     {
         var view = new SeatView(settings);
         var repair = new RowRepair(settings, view);
         return new SeatHolder(process, settings, view, new SeatChoice(process, settings, view), repair,
-            new LossResponse(process, settings, view, repair));
+            new LossResponse(process, settings, view, repair))
+        {
+            Borrowed = borrowed,
+        };
     }
 
     /// <summary>Tells an operator what this process or its group waits for; null if for nothing.</summary>
@@ -128,19 +140,27 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             outcome.Failure = Loss ?? "This process does not hold its seat.";
     }
 
-    /// <summary>Frees the seat, or withdraws the reservation. Repeat it while it fails.</summary>
+    /// <summary>Frees the seat and those that it has borrowed, or withdraws the reservation. Repeat it while it fails.</summary>
     public IEnumerable<Statement> Release(Farewell farewell, Outcome outcome)
     {
         EndBeforeRelease();
+        Loans.EndAll();
         foreach (var statement in view.Verify([], outcome).Concat(RestoreTable(outcome)))
             yield return statement;
-        if (outcome.HasFailed || view.Table.Seats.FirstOrDefault(s => s.Holder == process || s.Successor == process) is not { } seat)
+        var left = Left(view.Table, farewell);
+        if (outcome.HasFailed || ReferenceEquals(left, view.Table))
             yield break;
-        var left = seat.Holder == process ? seat.Released(farewell) : seat with { Successor = 0 };
-        foreach (var statement in Change(view.Table.With(left).With(Node.Membership), outcome))
+        foreach (var statement in Change(left.With(Node.Membership), outcome))
             yield return statement;
-        if (!outcome.HasFailed && view.Table.Seats.Any(s => s.Holder == process))
+        if (!outcome.HasFailed && view.Table.Seats.Any(seat => Borrowed is null ? seat.Holder == process : IsOwn(seat)))
             outcome.Failure = "The table of seats has changed.";
+    }
+
+    /// <summary>From now on nothing counts, and nothing leaves the node.</summary>
+    public void End(string? reason)
+    {
+        if (Phase != SeatPhase.Ended)
+            (Phase, HeldUntil, Loss) = (SeatPhase.Ended, TimeSpan.MinValue, reason);
     }
 
     /// <summary>Rule 6. A successor need not wait, so nothing may count or leave the node once the release may be stored.</summary>
@@ -149,10 +169,16 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Rule 4. With an open challenge, another process may have begun its wait before this check.</summary>
     protected virtual TimeSpan? ValidUntil(Seat own, TimeSpan currentAt) => own.ChallengedIn == 0 ? currentAt + settings.Validity : null;
 
-    protected void End(string? reason)
+    /// <summary>A borrowed seat may be borrowed again by the same process, and then has another holder.</summary>
+    private bool IsOwn(Seat seat) => seat.Holder == process && (Seat is null || seat.Index == Seat.Index)
+        && (Borrowed is null || seat.TakenIn == Borrowed.TakenIn);
+
+    private SeatTable Left(SeatTable table, Farewell farewell)
     {
-        if (Phase != SeatPhase.Ended)
-            (Phase, HeldUntil, Loss) = (SeatPhase.Ended, TimeSpan.MinValue, reason);
+        if (Borrowed is null && Seat is not null)
+            table = Loans.WithoutEnded(table, Seat);
+        return table.Seats.FirstOrDefault(IsOwn) is { } held ? table.With(held.Released(farewell))
+            : table.With(table.Seats.Where(seat => seat.Successor == process).Select(seat => seat with { Successor = 0 }));
     }
 
     /// <summary>Asks the primary only if a read shows a change, or if the hold is due for its renewal.</summary>
@@ -223,7 +249,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     private void Follow(SeatTable table)
     {
-        var held = table.Seats.FirstOrDefault(seat => seat.Holder == process);
+        var held = table.Seats.FirstOrDefault(IsOwn);
         switch (Phase)
         {
             case SeatPhase.Held when held?.TakenIn != Seat!.TakenIn:
@@ -242,6 +268,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
                 break;
         }
 
+        if (Phase == SeatPhase.Held && Borrowed is null)
+            Loans.Follow(table, Seat!);
         if (_openedIn is { } openedIn && losses.HasOutlived(openedIn))
         {
             End("The database has lost rows, and too few voters still had them in memory. Restart this process, so that it continues "
@@ -277,9 +305,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     private SeatTable Maintain(SeatTable table)
     {
-        var next = _upkeep.Next(table, table.Seats[Seat!.Index], Node);
+        var own = table.Seats[Seat!.Index];
+        var next = _upkeep.Next(table, own, Borrowed is null ? Node : Node with { IsStopping = true, Address = own.Address });
         if (!_upkeep.MustRestart)
-            return losses.Next(next, Node);
+            return losses.Next(Borrowed is null && MayOpenJournal ? Loans.Next(next, own, Node) : next, Node);
         End($"The group needs a holder on a free voter's seat. Restart this process, which holds {Seat.Name}, to take it.");
         return view.Table;
     }

@@ -11,6 +11,8 @@ internal sealed class SeatKeeper(SeatHolder holder)
 
     private bool _isStopped;
 
+    public SeatHolder Holder => holder;
+
     /// <summary>What to record with the release.</summary>
     public Farewell Farewell { get; set; }
 

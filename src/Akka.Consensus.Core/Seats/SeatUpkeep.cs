@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Core.Seats;
@@ -32,29 +31,29 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
 {
     private TimeSpan? _outdatedSince;
     private TimeSpan? _lacksQuorumSince;
+    private TimeSpan? _changingSince;
     private TimeSpan? _misplacedSince;
     private TimeSpan? _challengedAt;
 
-    /// <summary>Whether this process must restart to take a voter's seat. A running node cannot change its id.</summary>
+    /// <summary>Whether this process must restart to take a seat that it cannot borrow. A running node cannot change its id.</summary>
     public bool MustRestart => view.HasWaited(_misplacedSince);
 
     /// <summary>Tells an operator why the group has no quorum, if the seats explain that; otherwise null.</summary>
     public string? DescribeLoss(Seat own)
     {
         var table = view.Table;
-        var missing = table.Needed.Where(seat => seat.Index != own.Index && (seat.IsFree || IsSilent(seat))).ToList();
-        if (!view.HasWaited(_lacksQuorumSince) || !(LacksMajority(table.Voters) || LacksMajority(table.Former)))
+        var missing = table.Needed.Where(seat => seat.Index != own.Index && (seat.IsFree || view.IsSilent(seat))).ToList();
+        var excess = Math.Max(Excess(table.Voters), Excess(table.Former));
+        if (!view.HasWaited(_lacksQuorumSince) || excess <= 0)
             return null;
-        var usable = missing.FindAll(seat => !seat.IsDamaged);
+        var waits = missing.Where(seat => !seat.IsDamaged).Select(seat => view.RemainingWait(seat) ?? TimeSpan.Zero).Order().ToList();
         var found = $"The group has no quorum, and no process runs on the voters' seats {string.Join(", ", missing.Select(s => s.Name))}.";
-        if (usable.Count == 0)
-            return $"{found} Their journals are damaged. Stop all replicas, and restore the database.";
-        var wait = usable.Min(seat => view.RemainingWait(seat) ?? TimeSpan.Zero);
-        return $"{found} {(usable.Exists(seat => seat.Successor != 0) ? "A waiting replica" : "Start another replica. It")} can take one "
-            + (wait > TimeSpan.Zero ? $"in {Math.Ceiling(wait.TotalSeconds)} s." : "immediately.");
+        return waits.Count < excess
+            ? $"{found} Their journals are damaged. Stop all replicas, and restore the database."
+            : $"{found} A running replica takes their place in about {Math.Max(0, Math.Ceiling(waits[excess - 1].TotalSeconds)) + 5} s.";
 
-        bool LacksMajority(IReadOnlyList<NodeId> voters) =>
-            voters.Count > 0 && 2 * missing.Count(seat => voters.Contains(seat.Id)) >= voters.Count;
+        // How many more seats lack a process than a majority can do without.
+        int Excess(IReadOnlyList<NodeId> voters) => missing.Count(seat => voters.Contains(seat.Id)) - ((voters.Count - 1) / 2);
     }
 
     /// <summary>The table with this holder's changes.</summary>
@@ -71,23 +70,20 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
             table = reported;
 
         _lacksQuorumSince = Since(_lacksQuorumSince, node is { LacksQuorum: true, IsStopping: false });
-        var blocksQuorum = _lacksQuorumSince is not null && (LacksHolders(reported, reported.Voters) || MayHideVoter(reported, own));
+        _changingSince = Since(_changingSince, !reported.Former.IsEmpty && !node.IsStopping);
+        var isMisplaced = !reported.Voters.Contains(own.Id) && (LacksFounder(reported) || MayHideVoter(reported, own));
+        _misplacedSince = Since(_misplacedSince, _lacksQuorumSince is not null && isMisplaced);
 
-        // Until a change of voters is complete, no node is added and no vote is handed over.
-        var blocksChange = !node.IsStopping && !reported.Former.Contains(own.Id) && LacksHolders(reported, reported.Former);
-        _misplacedSince = Since(_misplacedSince, !reported.Voters.Contains(own.Id) && (blocksQuorum || blocksChange));
-        if (!view.HasWaited(_lacksQuorumSince) || view.Now - _challengedAt < 3 * settings.Patience)
+        // Only a challenge frees the seat of a crashed voter. A change of voters needs a majority of the former ones too.
+        var isStuck = view.HasWaited(_lacksQuorumSince, 2 * settings.PollInterval) || view.HasWaited(_changingSince, settings.Patience / 2);
+        if (!isStuck || view.Now - _challengedAt < settings.Patience)
             return table;
         _challengedAt = view.Now;
-        return table.Challenging(table.Needed.Where(seat => seat.Index != own.Index));
+        return table.Challenging(table.Needed.Where(seat => seat.Holder != own.Holder));
     }
 
-    /// <summary>Whether no majority of some voters' seats is held, and one of them could be taken.</summary>
-    private static bool LacksHolders(SeatTable table, ImmutableArray<NodeId> voters)
-    {
-        var seats = table.Seats.Where(seat => voters.Contains(seat.Id)).ToList();
-        return 2 * seats.Count(seat => !seat.IsFree) <= voters.Length && seats.Exists(seat => seat is { IsFree: true, IsDamaged: false });
-    }
+    /// <summary>Whether the first seat has become free before the group was created.</summary>
+    private static bool LacksFounder(SeatTable table) => table is { Revision: 0, Seats: [{ IsFree: true, IsDamaged: false }, ..] };
 
     /// <summary>
     /// The table's voters may be outdated. If their journals are damaged, only another seat's journal can name the present ones. Each
@@ -95,9 +91,6 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
     /// </summary>
     private static bool MayHideVoter(SeatTable table, Seat own) => !table.IsMajority(seat => !seat.IsDamaged)
         && table.Seats.Take(own.Index).Any(seat => seat is { IsFree: true, IsDamaged: false, IsRemoved: false, Successor: 0 });
-
-    // A running holder answers with its next poll.
-    private bool IsSilent(Seat seat) => seat.Wait - view.RemainingWait(seat) >= 3 * settings.PollInterval;
 
     private TimeSpan? Since(TimeSpan? since, bool holds) => holds ? since ?? view.Now : null;
 }

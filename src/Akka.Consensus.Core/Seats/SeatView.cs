@@ -51,7 +51,13 @@ internal class SeatView(SeatSettings settings)
         !IsConnected || _mayHaveChanged || Setback is not null || time - CurrentAt >= settings.RenewInterval;
 
     /// <summary>Whether the other processes have had time to answer since a moment, as far as this one had the database itself.</summary>
-    public bool HasWaited(TimeSpan? since) => Now - since >= settings.Patience && Now - _connectedSince >= settings.Patience;
+    public bool HasWaited(TimeSpan? since) => HasWaited(since, settings.Patience);
+
+    /// <inheritdoc cref="HasWaited(TimeSpan?)"/>
+    public bool HasWaited(TimeSpan? since, TimeSpan length) => Now - since >= length && Now - _connectedSince >= length;
+
+    /// <summary>Whether a seat's holder has left a challenge unanswered. One that runs answers with its next poll.</summary>
+    public bool IsSilent(Seat seat) => seat.Wait - RemainingWait(seat) >= 3 * settings.PollInterval;
 
     /// <summary>How much longer a seat's challenge must stay open; null if there is none.</summary>
     public TimeSpan? RemainingWait(Seat seat) =>

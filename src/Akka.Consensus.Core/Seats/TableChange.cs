@@ -11,7 +11,7 @@ internal static class TableChange
         Invariant.Require(after.Number == before.Number, "a new row is not based on the last one");
         Invariant.Require(after.Seats.Length >= before.Seats.Length, "a seat disappears");
         Invariant.Require(after.Revision >= before.Revision, "the voters return to an older revision");
-        Invariant.Require(after.Seats.Count(seat => seat.Holder == writer) <= 1, "a process holds two seats");
+        Invariant.Require(after.Seats.Count(seat => seat.Holder == writer && !seat.IsStopping) <= 1, "a process keeps two seats");
         foreach (var (old, seat) in before.Seats.Zip(after.Seats))
         {
             if (seat.Id == old.Id)

@@ -13,12 +13,12 @@ namespace Akka.Consensus.Actors;
 internal sealed class Inlet : UntypedActor
 {
     private readonly Consensus _consensus;
-    private readonly Func<IActorRef?> _target;
+    private readonly Func<object, IActorRef?> _target;
 
     /// <param name="consensus">Stops voting if an inlet below this one is stopped.</param>
-    /// <param name="target">Returns the actor behind this one; null while there is none. The cores tolerate message loss.</param>
+    /// <param name="target">Returns the receiver of a message; null while there is none. The cores tolerate message loss.</param>
     /// <param name="below">The inlets whose paths continue this one's.</param>
-    public Inlet(Consensus consensus, Func<IActorRef?> target, (string Name, Props Props)[] below)
+    public Inlet(Consensus consensus, Func<object, IActorRef?> target, (string Name, Props Props)[] below)
     {
         _consensus = consensus;
         _target = target;
@@ -32,16 +32,21 @@ internal sealed class Inlet : UntypedActor
     public static Props OfGroup(Consensus consensus, Router router)
     {
         var roles = Enum.GetValues<Role>().Except([Role.Client, Role.Participant]);
-        return To(consensus, () => router.Group, [(ClientGateway.Name, OfGateway(consensus, router)), .. roles.Select(OfRole)]);
+        return To(consensus, _ => router.Group, [(ClientGateway.Name, OfGateway(consensus, router)), .. roles.Select(OfRole)]);
 
-        (string, Props) OfRole(Role role) =>
-            (RolePaths.NameOf(role), To(consensus, () => router.Local(role), (RoleActor.Name, To(consensus, () => router.Local(role)))));
+        (string, Props) OfRole(Role role)
+        {
+            return (RolePaths.NameOf(role), To(consensus, Receiver, (RoleActor.Name, To(consensus, Receiver))));
+
+            IActorRef? Receiver(object message) =>
+                (consensus.Peers.Borrowed.IsAddressed(message, out var borrowed) ? borrowed : router)?.Local(role);
+        }
     }
 
     /// <summary>An inlet of the <see cref="ClientGateway"/>.</summary>
-    public static Props OfGateway(Consensus consensus, Router router) => To(consensus, () => router.Gateway);
+    public static Props OfGateway(Consensus consensus, Router router) => To(consensus, _ => router.Gateway);
 
-    private static Props To(Consensus consensus, Func<IActorRef?> target, params (string, Props)[] below) =>
+    private static Props To(Consensus consensus, Func<object, IActorRef?> target, params (string, Props)[] below) =>
         Props.Create(() => new Inlet(consensus, target, below)).WithDeploy(Deploy.Local)
             .WithDispatcher("akka.consensus.dispatcher").WithMailbox(InletMailbox.Id);
 
@@ -50,6 +55,6 @@ internal sealed class Inlet : UntypedActor
         if (message is Terminated gone)
             Watchdog.ReportStopped(gone.ActorRef, _consensus, isVoter: true);
         else
-            _target()?.Forward(InletMailbox.Unwrap(message));
+            _target(message)?.Forward(InletMailbox.Unwrap(message));
     }
 }

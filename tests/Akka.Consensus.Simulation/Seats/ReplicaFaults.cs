@@ -14,13 +14,14 @@ internal sealed class ReplicaFaults(ReplicaSet replicas)
     public void Begin()
     {
         Repeat(Fault.Split, () => TakeDatabaseAway(Fault.Split, from: null));
-        Repeat(Fault.Isolation, process => Replace(process, away: TakeDatabaseAway(Fault.Isolation, process.Name)));
+        Repeat(Fault.Isolation, Isolate);
         Repeat(Fault.NodePause, PauseSoon);
         Repeat(Fault.NodeCrash, replicas.Crash);
-        Repeat(Fault.CrashOfAll, () => replicas.Processes.ForEach(replicas.Crash));
+        Repeat(Fault.CrashOfAll, CrashMost);
         Repeat(Fault.Leave, Deploy);
         Repeat(Fault.LaggingStandby, Lag);
         Repeat(Fault.LostStandby, LoseStandby);
+        replicas.Borrowed += StrikeBorrower;
     }
 
     /// <summary>Ends the faults of the database. A slow statement or a pause that has begun runs out.</summary>
@@ -49,6 +50,31 @@ internal sealed class ReplicaFaults(ReplicaSet replicas)
         if (replicas.Processes.Count > 0)
             strike(Random.Pick(replicas.Processes));
     });
+
+    private void Isolate(SeatProcess process) => Replace(process, away: TakeDatabaseAway(Fault.Isolation, process.Name));
+
+    /// <summary>Fewer replicas may return than a majority needs.</summary>
+    private void CrashMost()
+    {
+        replicas.Processes.Skip(Random.Pick([0, 0, 1])).ToList().ForEach(replicas.Crash);
+        if (Random.Percent(50))
+            replicas.Wanted = Random.Pick([1, 1, 2]);
+    }
+
+    /// <summary>A loan lasts only seconds, so the faults of the plan would rarely strike during one.</summary>
+    private void StrikeBorrower(SeatProcess process)
+    {
+        (Fault Fault, Action<SeatProcess> Strike)[] faults =
+            [(Fault.NodeCrash, replicas.Crash), (Fault.NodePause, PauseSoon), (Fault.Isolation, Isolate), (Fault.Leave, _ => Deploy())];
+        var (fault, strike) = Random.Pick(faults);
+        if (World.Plan.Rates[fault] == 0)
+            return;
+        World.Schedule.After(Random.Between(1, 4 * Schedule.Second), () =>
+        {
+            if (!IsOver && process.IsUp)
+                strike(process);
+        });
+    }
 
     /// <summary>Often about one wait, where a hold and a takeover come closest, or so long that a successor gets far.</summary>
     private long DrawLength()

@@ -29,6 +29,9 @@ internal sealed class ReplicaSet
         Database.Servers.Changed += Checker.Changed;
     }
 
+    /// <summary>Raised when a replica has borrowed a seat.</summary>
+    public event Action<SeatProcess>? Borrowed;
+
     public World World { get; }
 
     public SeatsPlan Plan { get; }
@@ -43,6 +46,9 @@ internal sealed class ReplicaSet
 
     /// <summary>The running processes, and those that have only just exited.</summary>
     public List<SeatProcess> Processes { get; } = [];
+
+    /// <summary>The processes, and the seats that they have borrowed.</summary>
+    public IEnumerable<SeatProcess> Holders => Processes.SelectMany(process => process.Borrowed.Prepend(process));
 
     /// <summary>The names of all processes of the run.</summary>
     public Dictionary<long, string> Names { get; } = [];
@@ -81,9 +87,18 @@ internal sealed class ReplicaSet
     {
         if (process.Holder.Phase == SeatPhase.Waiting)
             World.Probes.Hit(SeatsProbe.WaitingProcessWasKilled);
+        if (process.Borrowed.Any())
+            World.Probes.Hit(SeatsProbe.BorrowerWasKilled);
         World.Faults.Note(Fault.NodeCrash, process.Name, "is killed");
         process.Exit("exits");
         _lastCrashed = process.Id;
+    }
+
+    public void Borrows(SeatProcess process, Loan loan)
+    {
+        var isVoter = process.Holder.View.Table.Voters.Contains(loan.Seat.Id);
+        World.Probes.Hit(isVoter ? SeatsProbe.VotersSeatWasBorrowed : SeatsProbe.FormerVotersSeatWasBorrowed);
+        Borrowed?.Invoke(process);
     }
 
     private void Start()

@@ -15,7 +15,7 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
 
     /// <summary>Whether each holder has the database's confirmation for all its rows, and the database has all that have counted.</summary>
     public bool IsRepaired => replicas.Checker.IsComplete(Content) && replicas.Checker.Table.Loss is null or { IsRepaired: true }
-        && replicas.Processes.TrueForAll(process => !process.Holder.Repair.IsIncomplete);
+        && replicas.Holders.All(process => !process.Holder.Repair.IsIncomplete);
 
     /// <summary>A failover to a standby that lags, or a restore. Behind a pooler, no statement fails.</summary>
     public void GoBackTo(DatabaseContent earlier)

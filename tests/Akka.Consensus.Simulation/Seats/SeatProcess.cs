@@ -6,7 +6,7 @@ namespace Akka.Consensus.Simulation.Seats;
 
 /// <summary>
 /// A replica of the application. It runs the product's <see cref="SeatKeeper"/>, and supplies what the product's shell does: the database,
-/// the clock and random numbers. A subclass supplies the node.
+/// the clock and random numbers. A subclass supplies the node. A borrowed seat has an instance of its own, which shares the replica's fate.
 /// </summary>
 internal abstract class SeatProcess
 {
@@ -19,6 +19,7 @@ internal abstract class SeatProcess
     private readonly Clock _clock;
     private readonly HashSet<long> _proofs = [];
     private readonly HashSet<long> _exited = [];
+    private readonly List<SeatProcess> _borrowed = [];
     private Action? _endPause;
     private bool _isWoken;
     private bool _isKeeping = true;
@@ -34,6 +35,14 @@ internal abstract class SeatProcess
         (_keeper, Journal) = (new SeatKeeper(Holder), replicas.Cores.NewJournal(Holder, replicas.Settings, () => World.Schedule.Now));
     }
 
+    protected SeatProcess(SeatProcess owner, Loan loan)
+    {
+        (Replicas, Name, Id, Owner, Loan) = (owner.Replicas, $"{owner.Name}+{loan.Seat.Name}.{loan.Seat.TakenIn}", owner.Id, owner, loan);
+        (_clock, _clockStoppedFor, ClockResumesAt) = (owner._clock, owner._clockStoppedFor, owner.ClockResumesAt);
+        (Holder, _keeper, StoppingSince) = (loan.Holder, loan.Keeper, World.Schedule.Now);
+        Journal = Replicas.Cores.NewJournal(Holder, Replicas.Settings, () => World.Schedule.Now);
+    }
+
     /// <inheritdoc cref="SeatSettings.TransactionStreams"/>
     public static ImmutableArray<string> TransactionStreams { get; } = [nameof(Core.Role.Coordinator), nameof(Core.Role.CommitAcceptor)];
 
@@ -46,6 +55,18 @@ internal abstract class SeatProcess
     public long Id { get; }
 
     public SeatHolder Holder { get; }
+
+    /// <summary>The replica that has borrowed this seat; null for a replica.</summary>
+    public SeatProcess? Owner { get; }
+
+    /// <inheritdoc cref="Owner"/>
+    public Loan? Loan { get; }
+
+    /// <summary>The name by which the database knows the process.</summary>
+    public string Host => (Owner ?? this).Name;
+
+    /// <summary>The seats that this replica has borrowed, and not yet returned.</summary>
+    public IEnumerable<SeatProcess> Borrowed => _borrowed.Where(seat => seat.IsUp);
 
     public bool IsUp { get; private set; } = true;
 
@@ -108,6 +129,7 @@ internal abstract class SeatProcess
         World.Trace.Note(Name, how);
         IsUp = false;
         StopNode();
+        _borrowed.ForEach(seat => seat.Exit(how));
     }
 
     /// <summary>A suspended virtual machine may stop the monotonic clock too.</summary>
@@ -119,6 +141,7 @@ internal abstract class SeatProcess
         if (stopsClock)
             (ClockResumesAt, _clockStoppedFor) = (_pausedUntil, _clockStoppedFor + length);
         PauseNode(length);
+        _borrowed.ForEach(seat => seat.Pause(length, stopsClock));
     }
 
     /// <summary>Begins a graceful stop. The node decides when the seat is released.</summary>
@@ -152,6 +175,7 @@ internal abstract class SeatProcess
             return;
         IsLeaving = true;
         StopNode();
+        _borrowed.ForEach(seat => seat.Leave());
         _keeper.Stop();
         WakeUp();
         if (!_isKeeping)
@@ -219,12 +243,28 @@ internal abstract class SeatProcess
             Replicas.Checker.Saved(this, age);
     }
 
-    public override string ToString() => $"{Name} {Holder.Phase} {Holder.Seat?.Name}";
+    public override string ToString() =>
+        $"{Name} {Holder.Phase} {string.Join('+', Borrowed.Prepend(this).Select(seat => seat.Holder.Seat?.Name))}";
 
     protected abstract NodeStatus ReadStatus();
 
     /// <inheritdoc cref="NotifyNode"/>
-    protected virtual void Stepped() => _ = Holder.DescribeWait();
+    protected virtual void Stepped()
+    {
+        _ = Holder.DescribeWait();
+        foreach (var loan in Holder.Loans.Current.Where(loan => !IsLeaving && !_borrowed.Exists(seat => seat.Loan == loan)))
+        {
+            _borrowed.Add(Borrow(loan));
+            _borrowed[^1].Start(proofs: []);
+            _borrowed[^1].Run(_borrowed[^1].Return(loan));
+            Replicas.Borrows(this, loan);
+        }
+    }
+
+    protected abstract SeatProcess Borrow(Loan loan);
+
+    /// <summary>Asks the node of a borrowed seat to hand over its transactions, and returns whether it has.</summary>
+    protected abstract bool TryHandOver();
 
     protected virtual void BeginShutdown()
     {
@@ -255,6 +295,13 @@ internal abstract class SeatProcess
         Replicas.Checker.Loaded(this, read.Content is null ? 0 : BitConverter.ToInt64(read.Content));
         foreach (var statement in (read.Content = read.Content?[sizeof(long)..]) is { } content ? Save(content, outcome) : [])
             yield return statement;
+    }
+
+    private IEnumerable<Statement> Return(Loan loan)
+    {
+        while (!IsLeaving && !loan.TryEnd(TryHandOver))
+            yield return new Pause(TimeSpan.FromMilliseconds(100));
+        Leave();
     }
 
     /// <summary>After a loss, the keeper waits until the node has stopped.</summary>
@@ -328,7 +375,7 @@ internal abstract class SeatProcess
                 _proofs.IntersectWith(delete.Holders);
                 break;
             case not LocalStatement when Replicas.Cores.Sends(statement):
-                Replicas.Database.Send(Name, statement, () => Do(resume));
+                Replicas.Database.Send(Host, statement, () => Do(resume));
                 (var sent, OnNextStatement) = (OnNextStatement, null);
                 sent?.Invoke();
                 return;

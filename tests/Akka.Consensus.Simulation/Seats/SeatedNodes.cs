@@ -38,7 +38,7 @@ internal sealed class SeatedNodes(ReplicaSet replicas)
 
     public void Tick()
     {
-        var active = replicas.Processes.FindAll(process => process.IsActive);
+        var active = replicas.Holders.Where(process => process.IsActive).ToList();
         var leader = HasQuorum ? active.Find(process => Membership.IsVoter(IdOf(process))) : null;
         var next = leader is not null ? Step(IdOf(leader), active) : Membership.IsKnown ? null : Found(active);
         if (next is not null)
@@ -53,14 +53,14 @@ internal sealed class SeatedNodes(ReplicaSet replicas)
             History = History with { Known = History.Known.SetItems(informed.Select(id => KeyValuePair.Create(id, Membership))) };
         }
 
-        foreach (var process in replicas.Processes.Cast<StandInProcess>().Where(process => !process.IsPaused))
+        foreach (var process in replicas.Holders.Cast<StandInProcess>().Where(process => !process.IsPaused).ToList())
             Report(process, leader, mayChange: next is not null || Membership.IsChanging);
     }
 
     /// <summary>Damages the journal of a stopped member, unless the group could not recover from that.</summary>
     public void Damage()
     {
-        var stopped = Membership.Members.Where(m => !replicas.Processes.Exists(process => process.Holder.Seat?.Id == m.Id)).ToList();
+        var stopped = Membership.Members.Where(m => !replicas.Holders.Any(process => process.Holder.Seat?.Id == m.Id)).ToList();
         var isTolerated = Membership is { Voters.Length: Voters, IsChanging: false } && !Membership.Voters.Any(IsDamaged);
         if (!isTolerated || stopped.Count == 0)
             return;
@@ -76,7 +76,7 @@ internal sealed class SeatedNodes(ReplicaSet replicas)
     private static Membership? Found(List<SeatProcess> active) =>
         active.Find(process => process.Holder.IsFounder) is { } founder ? Membership.First(round: 1, [Learner(IdOf(founder))]) : null;
 
-    private SeatProcess? ActiveOn(NodeId id) => replicas.Processes.Find(process => process.IsActive && IdOf(process) == id);
+    private SeatProcess? ActiveOn(NodeId id) => replicas.Holders.FirstOrDefault(process => process.IsActive && IdOf(process) == id);
 
     private bool IsMajorityActive(ImmutableArray<NodeId> voters) => 2 * voters.Count(id => ActiveOn(id) is not null) > voters.Length;
 
@@ -115,6 +115,8 @@ internal sealed class SeatedNodes(ReplicaSet replicas)
             LacksQuorum = process.HasRecovered && leader is null,
             IsStopping = process.StoppingSince is not null,
         });
+        if (process.Loan is not null)
+            return;
         var stopping = replicas.World.Schedule.Now - process.StoppingSince;
         if (known.IsKnown && known.Retired.Contains(IdOf(process)))
             process.Leave(new Farewell(IsHandedOver: true, IsRemoved: true));

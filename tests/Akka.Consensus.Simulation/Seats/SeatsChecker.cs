@@ -40,7 +40,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     public const string NoFalseLoss = "H9";
 
     // The content at the moment when a process lost its seat, or released it.
-    private readonly Dictionary<long, DatabaseContent> _fences = [];
+    private readonly Dictionary<(long Process, int Index, long TakenIn), DatabaseContent> _fences = [];
 
     private long? _lostAt;
 
@@ -64,7 +64,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
 
     /// <summary>Whether a database has the table, and all that counts of the held seats.</summary>
     public bool IsComplete(DatabaseContent content) => content[SeatTable.Stream].Highest == Table.Number
-        && replicas.Processes.Where(process => process.IsActive).All(process => AgeOf(process.Holder.Seat!, content)
+        && replicas.Holders.Where(process => process.IsActive).All(process => AgeOf(process.Holder.Seat!, content)
             >= History.Snapshots.GetValueOrDefault(process.Holder.Seat!.Id) && process.Journal.Rows.Whole()
                 .SelectMany(range => process.Journal.Rows.Read(range.Stream, range.First, range.Last))
                 .All(row => content[row.Stream].Includes(new RowBatch(row.Stream, row.Number, [row.Content]))));
@@ -108,7 +108,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     public void Recovered(SeatProcess process, IReadOnlyList<string> streams)
     {
         // A process that has lost its seat again may read before its successor writes. Nothing that it does counts.
-        if (_fences.ContainsKey(process.Id))
+        if (_fences.ContainsKey(TenureOf(process)))
             return;
         var id = process.Holder.Seat!.Id;
         foreach (var batch in streams.Select(stream => History.Rows.GetValueOrDefault((id, stream))).OfType<RowBatch>())
@@ -122,13 +122,13 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     /// <summary>A process has read a snapshot of some age, or 0 for none.</summary>
     public void Loaded(SeatProcess process, long age)
     {
-        if (!_fences.ContainsKey(process.Id))
+        if (!_fences.ContainsKey(TenureOf(process)))
             CheckSnapshot(process.Holder.Seat!, age);
     }
 
     public void Counted(SeatProcess process, RowBatch batch, long begunAt)
     {
-        if (_fences.TryGetValue(process.Id, out var fence) && !fence[batch.Stream].Includes(batch))
+        if (_fences.TryGetValue(TenureOf(process), out var fence) && !fence[batch.Stream].Includes(batch))
             ViolateForVotes(Fenced, $"{process.Name} counts row {batch.Last} of {batch.Stream}, stored after it had lost the seat");
         var (stored, previous) = (replicas.Database.Content[batch.Stream], batch.First - 1);
         if (!(_lostAt >= begunAt) && !stored.Includes(batch))
@@ -143,7 +143,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     public void Saved(SeatProcess process, long age)
     {
         var seat = process.Holder.Seat!;
-        if (_fences.TryGetValue(process.Id, out var fence) && AgeOf(seat, fence) < age)
+        if (_fences.TryGetValue(TenureOf(process), out var fence) && AgeOf(seat, fence) < age)
             ViolateForVotes(Fenced, $"{process.Name} counts a snapshot that was stored after it had lost the seat");
         if (age > History.Snapshots.GetValueOrDefault(seat.Id))
             History = History with { Snapshots = History.Snapshots.SetItem(seat.Id, age) };
@@ -155,6 +155,8 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         foreach (var (_, probe) in SeatsProbes.ByLoss.Where(p => process.Holder.Loss?.Contains(p.Words, StringComparison.Ordinal) == true))
             World.Probes.Hit(probe);
     }
+
+    private static (long, int, long) TenureOf(SeatProcess process) => (process.Id, process.Holder.Seat!.Index, process.Holder.Seat.TakenIn);
 
     private static long AgeOf(Seat seat, DatabaseContent content) =>
         content[seat.Prefix + SeatProcess.SnapshotStream].LatestSnapshot is { } latest ? BitConverter.ToInt64(latest) : 0;
@@ -171,7 +173,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
 
     private void CheckHold(SeatProcess process)
     {
-        foreach (var other in replicas.Processes)
+        foreach (var other in replicas.Holders)
         {
             var isRival = other != process && other.Holder.Seat?.Index == process.Holder.Seat!.Index && other.HasHold;
             if (isRival && !World.IsExcused(Excuse.ClockHasStopped, MayBeBehind(other) || MayBeBehind(process)))
@@ -179,7 +181,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         }
 
         // A challenge could have been written just after the last read, and be timed by the fastest clock.
-        var earliestTake = replicas.Database.TableReadAt(process.Name) + replicas.Plan.Wait * 1_000_000 / (1_000_000 + World.Plan.Drift);
+        var earliestTake = replicas.Database.TableReadAt(process.Host) + replicas.Plan.Wait * 1_000_000 / (1_000_000 + World.Plan.Drift);
         if (process.HoldEndsAt - earliestTake is > 0 and var excess && !World.IsExcused(Excuse.ClockHasStopped, MayBeBehind(process)))
             World.Violate(EndsInTime, $"the hold of {process.Name} ends {excess} µs after another process could take its seat");
 
@@ -191,17 +193,14 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     {
         foreach (var (before, after) in Table.Seats.Zip(next.Seats))
         {
-            if (!before.IsFree && before.Holder != after.Holder)
-                _fences[before.Holder] = replicas.Database.Content;
+            if (!before.IsFree && (before.Holder, before.TakenIn) != (after.Holder, after.TakenIn))
+                _fences[(before.Holder, before.Index, before.TakenIn)] = replicas.Database.Content;
             if (before.Id != after.Id)
                 CheckDiscard(before);
             else if (after.IsRemoved && after.TakenIn == next.Number)
                 World.Probes.Hit(SeatsProbe.RemovedSeatWasTakenForItsTransactions);
         }
 
-        // A process may lose a seat before it has learned of its take, and then take another.
-        foreach (var seat in next.Seats)
-            _fences.Remove(seat.Holder);
         if (next.Loss?.NoticedIn == next.Number)
             CheckLoss(next.Loss);
         History = History with { Tables = History.Tables.Add(next.Number, next), Table = next };

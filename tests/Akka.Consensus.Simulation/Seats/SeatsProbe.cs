@@ -6,7 +6,9 @@ internal enum SeatsProbe
     HolderLearnedOfItsTakeover,
     WaitingProcessWasKilled,
     ReservationWasInVain,
-    LearnerRestartedForAVotersSeat,
+    VotersSeatWasBorrowed,
+    FormerVotersSeatWasBorrowed,
+    BorrowerWasKilled,
     DeletedTableWasInsertedAgain,
     TrimmedRowWasInserted,
     LateInsertTookTheRowsOfASuccessor,
@@ -27,7 +29,6 @@ internal static class SeatsProbes
     [
         ("was given up", SeatsProbe.HolderLearnedOfItsTakeover),
         ("not available after all", SeatsProbe.ReservationWasInVain),
-        ("free voter's seat", SeatsProbe.LearnerRestartedForAVotersSeat),
         ("too few voters still had them", SeatsProbe.SurvivorExitedForARollback),
     ];
 }

@@ -14,7 +14,7 @@ namespace Akka.Consensus.Simulation.Seats;
 /// </remarks>
 internal sealed class SeatsRun
 {
-    public const string Recovers = "after faults, each replica gets a seat, and the voters' seats get holders";
+    public const string Recovers = "after faults, each replica gets a seat, and any number of them has a quorum";
     public const string NoWait = "nobody waits for a takeover after graceful stops";
     public const string Bounded = "the table of seats does not grow with deployments, and an idle group does not change it";
 
@@ -51,6 +51,7 @@ internal sealed class SeatsRun
     private long Wait => _replicas.Plan.Wait;
 
     private bool IsServing => _group.HasQuorum && !_group.Membership.IsChanging && Processes.Count == _replicas.Wanted
+        && !Processes.Exists(process => process.Borrowed.Any())
         && Processes.TrueForAll(process => process.IsActive && _group.Membership.Find(process.Holder.Seat!.Id) is not null);
 
     public RunResult Run(ulong seed) => RunResult.Of(seed, World, [_replicas.Describe()], Play, () => _group.Membership.Configuration);
@@ -65,7 +66,7 @@ internal sealed class SeatsRun
         while (_isRestoring)
             World.Pass(Second);
         _faults.End();
-        _replicas.Wanted = Math.Max(_replicas.Wanted, SeatedNodes.Voters);
+        _replicas.Wanted = Math.Max(_replicas.Wanted, 1);
         World.Pass(_replicas.Plan.LongestFault);
         if (!Recover())
             return;
@@ -75,7 +76,8 @@ internal sealed class SeatsRun
         if (Recover() && DeployCalmly())
             LoseRows();
 
-        bool Recover() => Demand(Recovers, 3 * Wait + 30 * Second, () => IsServing && _group.Membership.Voters.All(IsHeld));
+        bool Recover() => Demand(Recovers, 3 * Wait + 30 * Second,
+            () => IsServing && (_replicas.Wanted < SeatedNodes.Voters || _group.Membership.Voters.All(IsHeld)));
 
         bool IsHeld(Core.NodeId voter) => Processes.Exists(process => process.Holder.Seat!.Id == voter);
     }

@@ -7,15 +7,23 @@ namespace Akka.Consensus.Simulation.Seats;
 internal sealed record StandInLoad(long WriteInterval, long TransactionRate);
 
 /// <summary>A replica whose node writes random rows and snapshots. <see cref="SeatedNodes"/> decides what it reports.</summary>
-internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNodes group, StandInLoad load) : SeatProcess(replicas, name)
+internal sealed class StandInProcess : SeatProcess
 {
     private const string LogStream = nameof(Core.Role.Acceptor);
 
     private static readonly string[] Streams = [LogStream, TransactionStreams[0]];
 
+    private readonly SeatedNodes _group;
+    private readonly StandInLoad _load;
     private NodeStatus _status = NodeStatus.Starting;
     private bool _hasRecovered;
     private bool _hasSnapshot;
+
+    public StandInProcess(ReplicaSet replicas, string name, SeatedNodes group, StandInLoad load)
+        : base(replicas, name) => (_group, _load) = (group, load);
+
+    private StandInProcess(StandInProcess owner, Loan loan)
+        : base(owner, loan) => (_group, _load) = (owner._group, owner._load);
 
     public override bool HasRecovered => _hasRecovered;
 
@@ -44,13 +52,17 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
 
     protected override NodeStatus ReadStatus() => _status with { IsStopping = StoppingSince is not null };
 
+    protected override SeatProcess Borrow(Loan loan) => new StandInProcess(this, loan);
+
+    protected override bool TryHandOver() => IsActive && _group.HasQuorum;
+
     private static Pause Wait(long longest) => new(TimeSpan.FromMicroseconds(longest)) { IsRandom = true };
 
     private IEnumerable<Statement> WriteRows()
     {
         while (IsRunning)
         {
-            yield return Wait(HasRecovered ? load.WriteInterval : Schedule.Second / 2);
+            yield return Wait(HasRecovered ? _load.WriteInterval : Schedule.Second / 2);
             foreach (var statement in HasRecovered ? Write() : Holder.MayOpenJournal ? Recover() : [])
                 yield return statement;
         }
@@ -64,7 +76,7 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
             yield return statement;
         if (outcome.HasFailed || Holder.Phase != SeatPhase.Held)
             yield break;
-        if (group.IsDamaged(seat.Id))
+        if (_group.IsDamaged(seat.Id))
         {
             Leave(new Farewell(IsDamaged: true));
             yield break;
@@ -76,7 +88,7 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
     private IEnumerable<Statement> Write()
     {
         // A node that has handed over its transactions accepts no further ones.
-        var hasTransaction = Random.Chance(load.TransactionRate) && StoppingSince is null;
+        var hasTransaction = Random.Chance(_load.TransactionRate) && StoppingSince is null;
         var batches = Array.ConvertAll(hasTransaction ? Streams : [LogStream], stream => NextBatch(Holder.Seat!.Prefix + stream));
         var outcome = new Outcome();
         foreach (var statement in Write(batches, outcome))
@@ -95,7 +107,7 @@ internal sealed class StandInProcess(ReplicaSet replicas, string name, SeatedNod
     {
         while (IsRunning)
         {
-            yield return Wait(4 * load.WriteInterval);
+            yield return Wait(4 * _load.WriteInterval);
             foreach (var statement in HasRecovered ? Save([], new Outcome()) : [])
                 yield return statement;
         }

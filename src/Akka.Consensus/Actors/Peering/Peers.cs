@@ -53,6 +53,8 @@ internal sealed class Peers
 
     public Senders Senders { get; }
 
+    public BorrowedRouters Borrowed { get; } = new();
+
     public ReportedProblems TransactionProblems { get; } = new();
 
     /// <inheritdoc cref="Core.StatusAnswer.DatabaseLoss"/>
@@ -143,7 +145,8 @@ internal sealed class Peers
     public NodeAddress? Find(NodeId node) => Book.Find(node);
 
     /// <summary>The <see cref="Inlet"/> of a voter's role; null if the voter's address is unknown.</summary>
-    public IActorRef? Find(NodeId node, Role role) => Find(node) is { } address ? Routes.At(address, role) : null;
+    public IActorRef? Find(NodeId node, Role role) =>
+        Borrowed.Find(node)?.Local(role) ?? (Find(node) is { } address ? Routes.At(address, role) : null);
 
     /// <summary>The same for an address, which may stand for the coordinators of any voter.</summary>
     public IActorRef? Find(Core.RoleAddress to) => to == Core.AtomicCommit.CoordinatorRole.AnyVoter ? Any(to.Role) : Find(to.Node, to.Role);

@@ -39,6 +39,12 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     private long _followingSince = long.MaxValue;
 
+    /// <summary>This node's group. A node on a borrowed seat has its own.</summary>
+    public GroupIdentity Identity { private get; init; } = peers.Identity;
+
+    /// <summary>Checks the messages for this node.</summary>
+    public Senders Senders { private get; init; } = peers.Senders;
+
     /// <summary>The present incarnation of this node's <see cref="Actors.Group"/>.</summary>
     public IActorRef? Group { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -61,17 +67,17 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// Whether a role may receive a message: its claimed sender must match its origin, and must be allowed to send this kind of message.
     /// </summary>
     public bool Authorizes(Packet packet, IActorRef sender, RoleAddress role) =>
-        SenderCheck.Passes(packet.From, peers.Senders.OriginOf(packet, sender, role), packet.Message);
+        SenderCheck.Passes(packet.From, Senders.OriginOf(packet, sender, role), packet.Message);
 
     /// <summary>Whether a message is a voter's answer to a client.</summary>
     public bool IsAnswer(Packet packet, IActorRef sender) =>
-        peers.Senders.OriginOf(packet, sender, new RoleAddress(Role.Client, "")) is Origin.OwnNode or Origin.ItsVoter;
+        Senders.OriginOf(packet, sender, new RoleAddress(Role.Client, "")) is Origin.OwnNode or Origin.ItsVoter;
 
     /// <summary>
     /// Whether the gateway may serve a client. Unlike the roles, it serves the members of an unconfirmed cluster if none was found to be
     /// foreign: an older member may need a response to finish its own check, for which this node waits.
     /// </summary>
-    public bool MayRelayFor(IActorRef client) => peers.Identity.IsClusterUndisputed || MayServe(client);
+    public bool MayRelayFor(IActorRef client) => Identity.IsClusterUndisputed || MayServe(client);
 
     /// <summary>Remembers the client that sent a message, so that it can be answered.</summary>
     public void Learn(Packet packet, IActorRef sender)
@@ -86,7 +92,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// <summary>Sends a message from a core of this node. A forwarded client message keeps the client as its sender.</summary>
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
     {
-        var stamp = to.Role == Role.Client ? peers.Identity.StampForClients : peers.Identity.Stamp;
+        var stamp = to.Role == Role.Client ? Identity.StampForClients : Identity.Stamp;
         if ((message is SessionAnswers && IsLeftToLeader(to)) || !(IsOwn(to) || (MaySend && stamp is not null)))
             return;
         var sender = message is ClientMessage passedOn && _clients.TryGetValue(passedOn.Client.Value, out var client)
@@ -106,14 +112,14 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     public bool RefusesCopy(Packet packet, IActorRef sender, ILoggingAdapter log)
     {
         var (node, place) = (packet.From.Node, sender.Path.Address);
-        if (!peers.Senders.IsOfCopy(packet, place, out var notice))
+        if (!Senders.IsOfCopy(packet, place, out var notice))
             return false;
         if (notice is null || Local(Role.Proposer) is not { } proposer)
             return true;
         log.Warning("{0} is refused at {1}, because it is already running at {2}. "
             + "One of the two was started on a copy of the data directory.", node, place,
             notice.Location);
-        var told = new Packet(RoleAddress.Proposer(self), notice) { Stamp = peers.Identity.Stamp };
+        var told = new Packet(RoleAddress.Proposer(self), notice) { Stamp = Identity.Stamp };
         peers.Routes.At(place, Role.Proposer).Tell(told.Local().For(RoleAddress.Proposer(node)), proposer);
         return true;
     }
@@ -140,6 +146,8 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     {
         foreach (var address in peers.Discovery.Candidates)
             peers.Routes.At(address, packet.To!.Value.Role).Tell(packet, sender);
+        foreach (var borrowed in peers.Borrowed.Running.Where(router => router != this))
+            borrowed.Local(packet.To!.Value.Role)?.Tell(packet, sender);
     }
 
     private IActorRef? Find(RoleAddress to)
@@ -157,7 +165,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     private bool IsLeftToLeader(RoleAddress to) => _clients.TryGetValue(to.Name, out var client)
         && client.At.Ticks >= Volatile.Read(ref _followingSince) && Clock.Now - client.At > ClientMovedAfter;
 
-    private bool MayServe(IActorRef client) => peers.Identity.MayServeMembers || !peers.Members.Contains(client.Path.Address);
+    private bool MayServe(IActorRef client) => Identity.MayServeMembers || !peers.Members.Contains(client.Path.Address);
 
     private bool MaySend => hold.IsConfirmed && !peers.Routes.IsSilent;
 
@@ -167,7 +175,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     {
         Voters = [.. status.Voters.Select(peers.Describe)],
         Group = peers.Group,
-        ForeignMembers = peers.Identity.Foreign.Recent,
+        ForeignMembers = Identity.Foreign.Recent,
         TransactionProblems = peers.TransactionProblems.Recent,
         DatabaseLoss = peers.DatabaseLoss,
     };

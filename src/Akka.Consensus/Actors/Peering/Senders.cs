@@ -11,6 +11,12 @@ namespace Akka.Consensus.Actors.Peering;
 /// <summary>Checks that a message comes from the sender that it names, and records that sender's address. Thread-safe.</summary>
 internal sealed class Senders(Peers peers, ConsensusSettings settings)
 {
+    /// <summary>The node that receives the messages: the process's own, or one on a borrowed seat.</summary>
+    public NodeId Node { private get; init; } = settings.NodeId;
+
+    /// <summary>That node's group.</summary>
+    public GroupIdentity Identity { private get; init; } = peers.Identity;
+
     /// <summary>Determines the origin of a message, as far as possible.</summary>
     /// <param name="packet">The message.</param>
     /// <param name="sender">The sender according to Akka. For a remote message, this is what the other process claims.</param>
@@ -38,7 +44,7 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
 
             // A voter forwards it with the client as its sender, so it does not tell where the voter is.
             _ when packet.Message is ClientMessage => false,
-            _ => from.Node != settings.NodeId && !packet.IsForAnotherNode(settings.NodeId) && peers.Identity.Accepts(packet, self)
+            _ => from.Node != settings.NodeId && from.Node != Node && !packet.IsForAnotherNode(Node) && Identity.Accepts(packet, self)
                 && (IsSealedElsewhere(packet, place) || IsVoterAt(from.Node, place, packet.IsSealed)),
         };
         if (isThere)
@@ -87,7 +93,7 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
 
     private bool IsVoterAt(NodeId node, NodeAddress address, bool isSealed)
     {
-        var isExpected = isSealed || peers.Find(node) is not null || settings.MayVote(node) || peers.Identity.Knows(node);
+        var isExpected = isSealed || peers.Find(node) is not null || settings.MayVote(node) || Identity.Knows(node);
         return address.HasGlobalScope && isExpected && peers.Book.TryHear(Clock.Now, node, address, isSealed);
     }
 

@@ -10,10 +10,13 @@ namespace Akka.Consensus.Actors.Seats;
 [SuppressMessage("Design", "CA1001", Justification = "Its thread ends with Release. The semaphore has no handle.")]
 internal sealed class KeeperThread
 {
-    private readonly Lock _gate = new();
+    private readonly Lock _gate;
     private readonly SeatHolder _holder;
     private readonly SeatKeeper _keeper;
     private readonly ProcessFiles _files;
+    private readonly SeatSettings _settings;
+    private readonly bool _isBorrowed;
+    private readonly Dictionary<Loan, KeeperThread> _borrowed = [];
     private readonly PluginEvents _events;
 
     // The node closes Snapshots before the release, which may have to write a snapshot again.
@@ -22,7 +25,7 @@ internal sealed class KeeperThread
     private readonly TaskCompletionSource<Seat> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _wakeUp = new(0);
-    private volatile SeatNode? _node;
+    private volatile ISeatUser? _node;
     private volatile bool _isReleasing;
 
     /// <summary>Begins to choose a seat.</summary>
@@ -31,10 +34,21 @@ internal sealed class KeeperThread
     /// <param name="dataDirectory">The configured data directory.</param>
     /// <param name="group">The group's name.</param>
     public KeeperThread(SeatPlugins plugins, SeatSettings settings, string dataDirectory, string group)
+        : this(plugins, settings, dataDirectory, group, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1)
     {
-        var process = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;
-        (Plugins, _holder, _files) = (plugins, SeatHolder.Create(process, settings), new ProcessFiles(dataDirectory, group, process));
-        (_keeper, Journal) = (new SeatKeeper(_holder), new SeatJournal(_holder, settings.Commits));
+    }
+
+    private KeeperThread(SeatPlugins plugins, SeatSettings settings, string dataDirectory, string group, long process)
+        : this(plugins, settings, new ProcessFiles(dataDirectory, group, process), new SeatKeeper(SeatHolder.Create(process, settings)))
+    {
+    }
+
+    private KeeperThread(SeatPlugins plugins, SeatSettings settings, ProcessFiles files, SeatKeeper keeper, KeeperThread? owner = null)
+    {
+        (Plugins, _settings, _files, _keeper, _holder) = (plugins, settings, files, keeper, keeper.Holder);
+
+        // The owner's core decides on the loan, so both use one lock.
+        (_gate, _isBorrowed, Journal) = (owner?._gate ?? new Lock(), owner is not null, new SeatJournal(_holder, settings.Commits));
         (_events, _rewrites, Snapshots) = (plugins.OpenEvents("akka.consensus.seat"), plugins.OpenSnapshots(), plugins.OpenSnapshots());
         _events.Thread.Post(Run);
     }
@@ -77,11 +91,20 @@ internal sealed class KeeperThread
     public StatementRunner RunnerFor(PluginEvents events) => RunnerFor(events, Snapshots);
 
     /// <summary>Connects the node that runs on the seat.</summary>
-    public void Attach(SeatNode node)
+    public void Attach(ISeatUser node)
     {
         _node = node;
         WakeUp();
     }
+
+    /// <summary>Starts a keeper for each new loan. The caller must release its seat.</summary>
+    public List<(Loan Loan, KeeperThread Keeper)> StartLoans() => Read(holder =>
+    {
+        foreach (var returned in _borrowed.Keys.Except(holder.Loans.Current).ToList())
+            _borrowed.Remove(returned);
+        return holder.Loans.Current.Except(_borrowed.Keys).ToList()
+            .ConvertAll(loan => (loan, _borrowed[loan] = new KeeperThread(Plugins, _settings, _files, loan.Keeper, owner: this)));
+    });
 
     /// <summary>The node's status has changed in a way that other processes should learn immediately.</summary>
     public void WakeUp() => _wakeUp.Release();
@@ -102,7 +125,9 @@ internal sealed class KeeperThread
             _keeper.Stop();
         WakeUp();
         var isReleased = _released.Task.Wait(SeatKeeper.ReleaseTime) && _released.Task.Result;
-        var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted;
+
+        // The owner repeats the release of a borrowed seat.
+        var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted && !_isBorrowed;
         if (stillHasSeat && !isReleased)
         {
             Plugins.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to wait "
@@ -126,16 +151,18 @@ internal sealed class KeeperThread
             _wakeUp.Wait();
         var outcome = new Outcome();
         var isReleased = TryRun(_keeper.Release(outcome)) && !outcome.HasFailed;
-        if (isReleased)
+        if (isReleased && !_isBorrowed)
             _files.Delete();
-        _files.Dispose();
+        if (!_isBorrowed)
+            _files.Dispose();
         _released.SetResult(isReleased);
         _ = Task.Run(() =>
         {
             _events.Thread.Close();
             _rewrites.Thread.Close();
             Snapshots.Thread.Close();
-            Plugins.Dispose();
+            if (!_isBorrowed)
+                Plugins.Dispose();
         });
     }
 
@@ -172,6 +199,9 @@ internal sealed class KeeperThread
 
     private void Publish()
     {
+        // The release of the process's own seat ends the holds of the borrowed ones too.
+        foreach (var borrowed in _borrowed.Values)
+            borrowed.Publish();
         Hold.HoldUntil(_holder.HeldUntil);
         if (_holder.Loss is { } loss)
             Hold.Lose(new JournalException(loss));

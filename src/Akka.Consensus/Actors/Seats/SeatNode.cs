@@ -10,7 +10,7 @@ namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>Connects a node to its seat: reports its state, takes its peers from the table, and logs what it waits for.</summary>
 /// <remarks>Only the <see cref="KeeperThread"/> calls it.</remarks>
-internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper)
+internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper) : ISeatUser
 {
     private static readonly TimeSpan FailurePatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
@@ -35,6 +35,12 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
     {
         var (seats, failure, wait) = keeper.Read(holder => (holder.Peers.ToList(), holder.Failure, holder.DescribeWait()));
         Meet(seats);
+        foreach (var (loan, borrowed) in keeper.StartLoans())
+        {
+            _log.Warning("Too few voters run, so this process borrows the free seat {0} until the voters have changed.", loan.Seat.Name);
+            _ = new BorrowedNode(system, consensus, borrowed, loan);
+        }
+
         ReportLoss(keeper.RecordedLoss);
         var wasFailing = _failure.IsReported;
         if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))

@@ -108,19 +108,7 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
         : "With seats, two-phase commit can block an entity after a crash, until another process takes the coordinator's seat. Use "
         + "CommitProtocol.PaxosCommit, which is the default.";
 
-    public override Exception MarkDamaged(Exception damage)
-    {
-        // Unless a majority has kept the lost votes, the node that remembers them is about to exit, and this journal is needed.
-        if (damage is AmnesiaException && Keeper!.Read(holder => holder.View.Table.Loss) is not { IsRepaired: true })
-            return damage;
-        Keeper!.Farewell = new Farewell(IsDamaged: true);
-        var found = damage is AmnesiaException
-            ? "The database has lost votes of this seat while no process held it. "
-            : $"{damage.Message.Split(JournalFailures.MustNotVote)[0]}If rows are missing, they were probably deleted by a retention or "
-                + $"clean-up job, or lost in a failover. {LossReport.ExcludeFromJobs} ";
-        return new JournalException($"{found}No process takes this seat again until the group has removed its node. Restart this "
-            + "process. If half or more of the voters' journals are damaged, stop all replicas and restore the database.", damage);
-    }
+    public override Exception MarkDamaged(Exception damage) => SeatDamage.Mark(Keeper!, damage, "Restart this process. ");
 
     public override void MarkRemoved() => Keeper!.Farewell = new Farewell(IsHandedOver: true, IsRemoved: true);
 

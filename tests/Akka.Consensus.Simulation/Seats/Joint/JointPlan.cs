@@ -29,6 +29,9 @@ internal sealed record JointPlan(SeatsPlan Seats, int Voters, GroupSettings Grou
     // Only SeatsRun has these.
     private static readonly Fault[] Excluded = [Fault.ExcessiveDrift, Fault.RevertedDisk, Fault.FlippedBit];
 
+    /// <summary>The participants of each transaction.</summary>
+    public static IReadOnlyList<string> Participants { get; } = ["a", "b"];
+
     /// <summary>Whether each replica competes for the lock, and keeps it for a long time, as for a singleton.</summary>
     public bool HasLease { get; private init; }
 

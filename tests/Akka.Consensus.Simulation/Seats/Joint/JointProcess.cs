@@ -8,12 +8,19 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Seats.Joint;
 
 /// <summary>A replica that runs all roles of a node on its seat.</summary>
-internal sealed class JointProcess(ReplicaSet replicas, string name, SeatedGroup group) : SeatProcess(replicas, name)
+internal sealed class JointProcess : SeatProcess
 {
+    private readonly SeatedGroup _group;
     private readonly Dictionary<NodeId, string> _addresses = [];
     private Membership _membership = Membership.Unknown;
     private bool _lacksQuorum;
     private bool _isRetiring;
+
+    public JointProcess(ReplicaSet replicas, string name, SeatedGroup group)
+        : base(replicas, name) => _group = group;
+
+    private JointProcess(JointProcess owner, Loan loan)
+        : base(owner, loan) => _group = owner._group;
 
     /// <summary>Null until the journal may be opened.</summary>
     public Node? Node { get; private set; }
@@ -26,20 +33,23 @@ internal sealed class JointProcess(ReplicaSet replicas, string name, SeatedGroup
     /// <summary>The newest membership that its acceptor has known.</summary>
     public Membership Membership => _membership;
 
-    public RoleHost RoleOf(Role role) => group.Cluster.RoleOf(Node!, role);
+    public RoleHost RoleOf(Role role) => _group.Cluster.RoleOf(Node!, role);
 
     /// <summary>The process that the table has last named for an id; null if it has named none.</summary>
-    public string? AddressOf(NodeId id) => _addresses.GetValueOrDefault(id);
+    public string? AddressOf(NodeId id) => Owner is JointProcess owner ? owner.AddressOf(id)
+        : Borrowed.Prepend(this).FirstOrDefault(seat => seat.Holder.Seat!.Id == id)?.Name ?? _addresses.GetValueOrDefault(id);
 
     /// <summary>Asks a role to hand over its transactions, and returns whether it has.</summary>
-    public bool TryLeave(Role role) => group.Cluster.TryLeave(Node!, role);
+    public bool TryLeave(Role role) => _group.Cluster.TryLeave(Node!, role);
 
     public void Observe(Acceptor acceptor)
     {
         if (!ReferenceEquals(_membership, acceptor.Membership))
             WakeUp();
         _membership = acceptor.Membership;
-        if (acceptor.IsRemoved && !_isRetiring)
+        if (Loan is not null)
+            Proposer?.BeginStop(Node!.Now);
+        if (acceptor.IsRemoved && !_isRetiring && Loan is null)
         {
             _isRetiring = true;
             Run(new Shutdown(this).Retire());
@@ -61,9 +71,13 @@ internal sealed class JointProcess(ReplicaSet replicas, string name, SeatedGroup
             _addresses[peer.Id] = peer.Address;
         if (Node is not null || IsLeaving || !Holder.MayOpenJournal)
             return;
-        Node = group.AddNode(this);
+        Node = _group.AddNode(this);
         new SeatStorage(this, Node).WakeUp();
     }
+
+    protected override SeatProcess Borrow(Loan loan) => new JointProcess(this, loan);
+
+    protected override bool TryHandOver() => HasRecovered && TryLeave(Role.Coordinator) && TryLeave(Role.CommitAcceptor);
 
     protected override void BeginShutdown() => Run(new Shutdown(this).Stop());
 

@@ -19,7 +19,7 @@ internal sealed class JointRun
     public JointRun(RunRequest request, JointPlan plan, SeatedGroupCores cores, SeatCores seats)
     {
         // Each process that gets a seat is a node of its own.
-        var maxNodes = 100 + (int)(plan.Seats.Faults.FaultyTime / Schedule.Second);
+        var maxNodes = 150 + (int)(plan.Seats.Faults.FaultyTime / Schedule.Second);
         _world = new World(request, plan.Seats.Faults, maxNodes) { Serializes = plan.Serializes };
         _group = new SeatedGroup(_world, plan, cores, seats);
         _replicas = new ReplicaSet(_world, plan.Seats, seats, () => _group.Membership, (set, name) => new JointProcess(set, name, _group));
@@ -52,10 +52,9 @@ internal sealed class JointRun
 
     private void AddTransactions()
     {
-        string[] participants = ["a", "b"];
-        foreach (var name in participants)
+        foreach (var name in JointPlan.Participants)
             Cluster.AddParticipant(_world.AddNode(name), name, _group.Seen);
-        Cluster.AddClient(node => new TransactionUser(Cluster, node, _group.Seen, participants) { Pace = Pace.Slow });
+        Cluster.AddClient(node => new TransactionUser(Cluster, node, _group.Seen, JointPlan.Participants) { Pace = Pace.Slow });
     }
 
     /// <summary>Splits and isolations strike the network and the database at the same rate, but independently.</summary>

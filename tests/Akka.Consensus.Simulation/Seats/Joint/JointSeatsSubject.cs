@@ -27,7 +27,8 @@ internal sealed class JointSeatsSubject : Subject
     public override IReadOnlyList<Enum> Probes { get; } =
     [
         .. Kit.Probes.Of<JointProbe>(), SeatsProbe.HolderLearnedOfItsTakeover, SeatsProbe.WaitingProcessWasKilled,
-        SeatsProbe.ReservationWasInVain, SeatsProbe.LearnerRestartedForAVotersSeat, SeatsProbe.TrimmedRowWasInserted,
+        SeatsProbe.ReservationWasInVain, SeatsProbe.VotersSeatWasBorrowed, SeatsProbe.FormerVotersSeatWasBorrowed,
+        SeatsProbe.BorrowerWasKilled, SeatsProbe.TrimmedRowWasInserted,
         SeatsProbe.LateInsertTookTheRowsOfASuccessor, SeatsProbe.CommitWasCancelled, SeatsProbe.StandbyWasReached,
         SeatsProbe.FormerPrimaryWasReached, SeatsProbe.LostCommitsWereRecorded, SeatsProbe.DeletedRowsWereRecorded,
         SeatsProbe.SurvivorExitedForARollback,

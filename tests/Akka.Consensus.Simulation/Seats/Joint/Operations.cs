@@ -17,6 +17,9 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
 
     private const long Second = Schedule.Second;
     private const long SettleTime = 30 * Second;
+    private const long LongSession = 15 * Second;
+
+    private bool _hasAllUsers = true;
 
     private World World => replicas.World;
 
@@ -33,18 +36,23 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
             LoseRows();
         Action[] endings = [Restore, RollBack, () => { }, () => { }];
         random.Pick(endings)();
+        var token = group.Seen.Token;
+        Demand(Serves, TakeoverTime, () => group.Seen.Token != token);
+        new LastReplica(replicas, group, random).Play(_hasAllUsers);
     }
 
     private void Recover()
     {
-        // A process takes only one seat. So the group may need a replica for each voter, and for each former one of a change.
-        replicas.Wanted = Math.Max(replicas.Wanted, group.Plan.Voters);
+        replicas.Wanted = Math.Max(replicas.Wanted, 1);
         Demand(Serves, replicas.Plan.LongestFault,
             () => replicas.Database.IsCalm && replicas.Processes.TrueForAll(process => !process.IsPaused));
-        replicas.Wanted = Math.Max(replicas.Wanted, Membership.Voters.Union(Membership.Former).Count());
         var (seen, token, registers, commits) = (group.Seen, group.Seen.Token, group.Seen.Registers.Count, group.Seen.Commits);
         Demand(Serves, TakeoverTime,
             () => seen.Token != token && seen.Registers.Count > registers && (seen.Commits > commits || !group.Plan.HasTransactions));
+        Settle(TakeoverTime);
+        if (replicas.Wanted >= group.Plan.Voters)
+            return;
+        replicas.Wanted = group.Plan.Voters;
         Settle(TakeoverTime);
     }
 
@@ -125,9 +133,10 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
             Start(1);
         World.All.Where(node => node.IsUp && World.Clients.Contains(node)).ToList().ForEach(node => node.Crash());
         group.EndLeases();
+        _hasAllUsers = false;
         World.Pass(10 * Second);
         var (earlier, token) = (replicas.Database.Content, group.Seen.Token);
-        var holder = group.Cluster.AddClient(node => new LockUser(group.Cluster, node, group.Seen, TimeSpan.FromSeconds(15))
+        var holder = group.Cluster.AddClient(node => new LockUser(group.Cluster, node, group.Seen, TimeSpan.FromMicroseconds(LongSession))
         {
             Pace = Pace.Slow,
             Releases = false,
@@ -139,7 +148,12 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         var voters = replicas.Processes.FindAll(process => Membership.IsVoter(process.Holder.Seat!.Id));
         var crashing = voters.Take(replicas.Wanted > voters.Count ? voters.Count : (voters.Count / 2) + 1).ToList();
         if (crashing.Count == replicas.Wanted)
+        {
+            holder.Crash();
+            lockUser.Start();
             return;
+        }
+
         group.AbandonLog();
         (replicas.IsSuspended, replicas.Checker.MayLoseVotes) = (true, true);
         new RowLosses(replicas, random).GoBackTo(earlier);
@@ -152,6 +166,8 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         if (replicas.Processes.Exists(process => process.IsActive && process.Holder.Seat!.TakenIn < replicas.Checker.Table.Loss!.NoticedIn))
             World.Violate(Survivors, Describe());
         World.Probes.Hit(JointProbe.LockWasGrantedAfterARollback);
+        holder.Crash();
+        World.Pass(LongSession);
     }
 
     /// <summary>All journals return to one moment, so no node can notice that. The users of the lock check that tokens rise.</summary>
@@ -172,6 +188,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
 
         // A restore takes back the latest registers and transactions, so their users stay down.
         lockUser.Start();
+        _hasAllUsers = false;
         var token = group.Seen.Token;
         Demand(Serves, TakeoverTime, () => group.Seen.Token != token);
         World.Probes.Hit(JointProbe.LockWasGrantedAfterARestore);
@@ -215,7 +232,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         var token = group.Seen.Token;
         var fewest = Math.Min(group.Plan.Voters, replicas.Wanted - ((replicas.Wanted + 1) % 2));
         Demand(Settles, within, () => group.Seen.Token != token && !Membership.IsChanging && Membership.Voters.Count(Runs) >= fewest
-            && replicas.Processes.Count == replicas.Wanted && replicas.Processes.TrueForAll(IsMember));
+            && replicas.Holders.Count() == replicas.Wanted && replicas.Processes.TrueForAll(IsMember));
         World.Pass(random.Between(0, 2 * Second));
     }
 

@@ -63,7 +63,7 @@ internal sealed class SeatedGroup
         _byId[node.Id].Add(node);
         if (_isRestored)
             Cluster.Log.Ignore([node]);
-        if (Plan.HasLease && !_areLeasesOver)
+        if (Plan.HasLease && !_areLeasesOver && process.Loan is null)
             AddLeaseUser(node);
         return node;
     }
@@ -118,9 +118,13 @@ internal sealed class SeatedGroup
 
         if (!isForNode)
             return Cluster.Group.Find(to);
-        var node = sender?.AddressOf(to.Node) is { } address ? _byAddress.GetValueOrDefault(address) : AnyRunning(to.Node);
+        var node = sender?.AddressOf(to.Node) is { } address ? NodeAt(address, to.Node) : AnyRunning(to.Node);
         return node is null ? null : Cluster.RoleOf(node, to.Role);
     }
+
+    /// <summary>The node of a borrowed seat has the address of its borrower.</summary>
+    private Node? NodeAt(string address, NodeId id) => _byAddress.GetValueOrDefault(address) is not { } node ? null
+        : _processes[node].Borrowed.Cast<JointProcess>().FirstOrDefault(seat => seat.Node?.Id == id)?.Node ?? (node.Id == id ? node : null);
 
     /// <summary>Without the table, a sender knows only the Akka cluster, in which a former holder may still be a member.</summary>
     private Node? AnyRunning(NodeId id) =>
