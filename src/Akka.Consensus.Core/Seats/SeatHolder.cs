@@ -56,6 +56,9 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Set by the shell.</summary>
     public NodeStatus Node { get; set; } = NodeStatus.Starting;
 
+    /// <summary>Set by the keeper. Unlike <see cref="Node"/>, it also applies to the step that is under way.</summary>
+    public bool IsToldToStop { private get; set; }
+
     public SeatPhase Phase { get; private set; }
 
     /// <summary>The seat as it was reserved, and then as it was taken; null before. Its id never changes.</summary>
@@ -288,6 +291,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>The table that this process wants. Until it has ended, it also frees abandoned seats (rule 1).</summary>
     private SeatTable Decide() => Phase switch
     {
+        // A process that is stopping may be killed before it could release the seat again.
+        SeatPhase.Choosing or SeatPhase.Waiting when IsToldToStop || Node.IsStopping => view.Table,
         SeatPhase.Choosing when choice.FindsOnlyRemains => RefuseSecondGroup(),
         SeatPhase.Choosing => view.WithProgress(choice.Next(view.WithoutSilent(process))),
         SeatPhase.Waiting => view.WithProgress(Await(view.WithoutSilent(process))),

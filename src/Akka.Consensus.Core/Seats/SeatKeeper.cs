@@ -17,7 +17,7 @@ internal sealed class SeatKeeper(SeatHolder holder)
     public Farewell Farewell { get; set; }
 
     /// <summary>Ends <see cref="Keep"/> after its present step.</summary>
-    public void Stop() => _isStopped = true;
+    public void Stop() => _isStopped = holder.IsToldToStop = true;
 
     /// <summary>Takes a seat, and confirms it until it is lost or <see cref="Stop"/> is called. The shell may shorten the pauses.</summary>
     public IEnumerable<Statement> Keep()

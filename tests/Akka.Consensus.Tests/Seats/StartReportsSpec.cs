@@ -13,6 +13,18 @@ public sealed class StartReportsSpec
     public void A_wait_or_a_lost_race_should_be_logged_only_at_intervals() =>
         Assert.Equal([15, 30], Reported(second => second % 4 == 0 ? ("duplicate key", true) : ("a voter is unresponsive", false)));
 
+    [Fact]
+    public void The_summary_should_have_each_reported_problem_once()
+    {
+        var reports = new StartReports();
+
+        for (var second = 0; second < 40; second++)
+            reports.TryReport(TimeSpan.FromSeconds(second), second < 20 ? "no connection" : "no right", isFailure: true);
+
+        Assert.Collection(reports.Summary, line => Assert.EndsWith("after 2 s. no connection", line, StringComparison.Ordinal),
+            line => Assert.EndsWith("after 20 s. no right", line, StringComparison.Ordinal));
+    }
+
     private static List<int> Reported(Func<int, (string Problem, bool IsFailure)> at)
     {
         var reports = new StartReports();

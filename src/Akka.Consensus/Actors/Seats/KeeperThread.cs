@@ -10,6 +10,9 @@ namespace Akka.Consensus.Actors.Seats;
 [SuppressMessage("Design", "CA1001", Justification = "Its thread ends with Release. The semaphore has no handle.")]
 internal sealed class KeeperThread
 {
+    /// <summary>How long a process waits for the release if it must exit immediately.</summary>
+    public static readonly TimeSpan UrgentReleaseTime = TimeSpan.FromSeconds(3);
+
     private readonly Lock _gate;
     private readonly SeatHolder _holder;
     private readonly SeatKeeper _keeper;
@@ -71,6 +74,9 @@ internal sealed class KeeperThread
     /// <summary>Completes when the journal may be read.</summary>
     public Task<Seat> Opened => _opened.Task;
 
+    /// <summary>Completes when the release has succeeded or failed.</summary>
+    public Task Released => _released.Task;
+
     /// <summary>Why this process or its group cannot go on; null if they can.</summary>
     public string? Problem => Read(holder => holder.Failure is { } failure
         ? $"This process cannot use the table of seats, and keeps trying. {failure}"
@@ -117,14 +123,18 @@ internal sealed class KeeperThread
             _keeper.Stop();
     }
 
-    /// <summary>Ends the hold, and waits a few seconds for the release. Call it when the journal's threads have ended (rule 6).</summary>
-    public void Release()
+    /// <summary>Ends the hold immediately, because the roles may still run (rule 6). Then waits a few seconds for the release.</summary>
+    public void Release(TimeSpan? limit = null)
     {
-        _isReleasing = true;
         lock (_gate)
+        {
+            _isReleasing = true;
             _keeper.Stop();
+            Publish();
+        }
+
         WakeUp();
-        var isReleased = _released.Task.Wait(SeatKeeper.ReleaseTime) && _released.Task.Result;
+        var isReleased = _released.Task.Wait(limit ?? SeatKeeper.ReleaseTime) && _released.Task.Result;
 
         // The owner repeats the release of a borrowed seat.
         var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted && !_isBorrowed;
@@ -202,7 +212,7 @@ internal sealed class KeeperThread
         // The release of the process's own seat ends the holds of the borrowed ones too.
         foreach (var borrowed in _borrowed.Values)
             borrowed.Publish();
-        Hold.HoldUntil(_holder.HeldUntil);
+        Hold.HoldUntil(_isReleasing ? TimeSpan.MinValue : _holder.HeldUntil);
         if (_holder.Loss is { } loss)
             Hold.Lose(new JournalException(loss));
         if (_holder.Seat is not { } seat)

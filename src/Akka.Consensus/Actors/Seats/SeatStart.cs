@@ -8,12 +8,13 @@ using Akka.Consensus.Journal.Plugin;
 namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>Chooses this process's seat before its ActorSystem exists, because the node's id is one of its cluster roles.</summary>
-internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
+internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, StartGuard guard)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly TimeSpan _begunAt = Clock.Now;
     private readonly StartReports _reports = new();
+    private Task<string?> _preparing = Task.FromResult<string?>(null);
 
     // A database may start together with its application. After that, the supervisor's restart makes the fault more visible.
     private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.Seats.Times.TakeoverWait.TotalSeconds));
@@ -22,17 +23,19 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
     /// <param name="settings">The settings in <paramref name="config"/>.</param>
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
     /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
+    /// <param name="guard">Null except in specs.</param>
     /// <returns>The node's name, id and data directory.</returns>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
     /// <exception cref="JournalException">The database cannot be reached, or could lose a vote.</exception>
-    public static Config Choose(ConsensusSettings settings, Config config, ActorSystemSetup setup)
+    /// <exception cref="OperationCanceledException">The process was told to stop.</exception>
+    public static Config Choose(ConsensusSettings settings, Config config, ActorSystemSetup setup, StartGuard? guard = null)
     {
         if (ChosenSeat.IsOffered(settings.NodeId))
             return Config.Empty;
         if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
             throw HasOwnName();
-        var keeper = new SeatStart(settings, new SeatPlugins(config, setup, settings.Journal, settings.Group)).Run();
-        ChosenSeat.Offer(keeper);
+        var plugins = new SeatPlugins(config, setup, settings.Journal, settings.Group);
+        var keeper = new SeatStart(settings, plugins, guard ?? StartGuard.ForThisProcess()).Run();
         var seat = keeper.Chosen.Result;
         return ConfigurationFactory.ParseString($$"""
             akka.consensus {
@@ -51,7 +54,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
         KeeperThread? keeper = null;
         try
         {
-            while (TryPrepare() is { } problem)
+            while (PrepareUnlessStopped() is { } problem)
             {
                 Report(problem, isFailure: true);
                 Thread.Sleep(RetryInterval);
@@ -62,18 +65,34 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins)
             {
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
-            keeper = new KeeperThread(plugins, times, settings.DataDirectory, settings.Group);
-            while (Task.WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
+            keeper = guard.Begin(() => new KeeperThread(plugins, times, settings.DataDirectory, settings.Group));
+            CrashRelease.Arm(keeper);
+            while (WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
+            ChosenSeat.Offer(keeper.Chosen.Result.Id, guard, _reports.Summary);
             return keeper;
         }
         catch
         {
             if (keeper is null)
-                plugins.Dispose();
-            keeper?.Release();
+                _preparing.ContinueWith(_ => plugins.Dispose(), TaskScheduler.Default);
+            guard.Dispose();
             throw;
         }
+    }
+
+    /// <summary>A connection attempt cannot be cancelled, and may take longer than the process has to stop.</summary>
+    private string? PrepareUnlessStopped()
+    {
+        _preparing = Task.Factory.StartNew(TryPrepare, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        WaitAny([_preparing], Timeout.InfiniteTimeSpan);
+        return _preparing.GetAwaiter().GetResult();
+    }
+
+    private int WaitAny(Task[] tasks, TimeSpan limit)
+    {
+        var ended = Task.WaitAny([.. tasks, guard.Stopped], limit);
+        return guard.Stopped.IsCompleted ? throw StartGuard.Cancellation() : ended;
     }
 
     private string? TryPrepare()

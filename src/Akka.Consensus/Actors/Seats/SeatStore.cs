@@ -51,7 +51,7 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
                 Keeper.Snapshots.DeleteBelow(_seat.Prefix + id, _seat.SnapshotBase);
             }
         }
-        catch (Exception failure) when (failure is IOException or TimeoutException)
+        catch (Exception failure) when (failure is IOException or TimeoutException or ObjectDisposedException)
         {
             log.Info("The rows of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
         }

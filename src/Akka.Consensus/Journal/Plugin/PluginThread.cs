@@ -19,19 +19,22 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
     /// <param name="isLast">Whether an answer ends the request. Called on a thread of the plugin.</param>
     /// <returns>The answers, in order.</returns>
     /// <exception cref="TimeoutException">The plugin has not answered. It may still carry out the request.</exception>
+    /// <exception cref="ObjectDisposedException">This thread is closing, which is no failure of the database.</exception>
     public List<object> Ask(Func<IActorRef, object> request, Func<object, bool> isLast)
     {
+        ObjectDisposedException.ThrowIf(_closing.Task.IsCompleted, this);
         var answers = new Answers(system.Provider, isLast);
         plugin.Tell(request(answers), answers);
-        return Task.WaitAny([answers.All, _closing.Task], Patience) == 0
-            ? answers.All.Result
-            : throw new TimeoutException($"The persistence plugin {plugin.Path.Name} did not respond.");
+        if (Task.WaitAny([answers.All, _closing.Task], Patience) == 0)
+            return answers.All.Result;
+        ObjectDisposedException.ThrowIf(_closing.Task.IsCompleted, this);
+        throw new TimeoutException($"The persistence plugin {plugin.Path.Name} did not respond.");
     }
 
     /// <returns>False if the thread is closed in the meantime.</returns>
     public bool TrySleep(TimeSpan length) => !_closing.Task.Wait(length);
 
-    /// <summary>The plugin has stopped with its ActorSystem, so a pending request gets no answer.</summary>
+    /// <summary>The plugin may have stopped with its ActorSystem, so a pending request gets no answer.</summary>
     public override void Close()
     {
         _closing.TrySetResult();
