@@ -18,6 +18,10 @@ internal static class QuorumWatch
 
     private static async Task RunAsync(ActorSystem system, IReplicatedLocks locks, TimeSpan? limit)
     {
+        // A process that waits for its seat logs that wait, and cannot have a quorum if the group needs that seat.
+        var consensus = Consensus.Get(system);
+        if (await Task.WhenAny(consensus.JournalOpened, system.WhenTerminated).ConfigureAwait(false) != consensus.JournalOpened)
+            return;
         var begun = Stopwatch.GetTimestamp();
         do
         {
@@ -39,9 +43,8 @@ internal static class QuorumWatch
         {
             system.ConsensusLog().Error(
                 "No quorum of the voters has responded within {0:0.#} s of the start. No lease can be granted, so singletons, "
-                + "shards and downing are blocked. "
-                + "Start a majority of {1}, and check that this node can reach them.", limit?.TotalSeconds,
-                    Voters(system));
+                + "shards and downing are blocked. {1}", limit?.TotalSeconds,
+                consensus.JournalProblem ?? consensus.Setup.Remedies.NoFirstQuorum(Voters(system)));
         }
     }
 

@@ -54,6 +54,20 @@ public sealed class QuorumLogSpec
         _log.ShouldBe("^WARNING The voter b is unreachable", "^WARNING The voter c", "^ERROR The quorum is lost.* Run at least 2 replicas");
     }
 
+    [Theory]
+    [InlineData(10, 0)]
+    [InlineData(30, 1)]
+    public void A_learner_should_have_time_to_learn_of_a_change_of_voters(int silentSeconds, int errors)
+    {
+        var (quorum, single) = (Run("in-database = on, name = seat-1"), new QuorumView([new("b")], [], new NodeId("b")));
+
+        quorum.Watch(_now, single);
+        for (var second = 0; second < silentSeconds; second++)
+            quorum.Watch(_now += TimeSpan.FromSeconds(1), single with { Unreachable = single.Voters, Leader = null });
+
+        Assert.Equal(errors, _log.Errors.Count());
+    }
+
     [Fact]
     public void A_start_and_an_election_should_not_be_logged()
     {

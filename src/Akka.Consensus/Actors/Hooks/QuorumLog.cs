@@ -73,7 +73,10 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     {
         // An election is no outage, and nodes do not start at the same moment.
         _startedAt ??= now;
-        var patience = _lastQuorumAt is null ? StartTime : 2 * Timeout;
+
+        // After a change of voters, a learner gets no responses until it has caught up. The voters report an outage sooner.
+        var isLearner = !view.Voters.Contains(settings.NodeId);
+        var patience = _lastQuorumAt is null || isLearner ? StartTime : 2 * Timeout;
         WatchSilence(now, view);
         WatchVoters(now, view, patience);
         WatchQuorum(now, view, patience);

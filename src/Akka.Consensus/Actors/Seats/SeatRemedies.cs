@@ -20,6 +20,8 @@ internal sealed class SeatRemedies : Remedies
 
     public override string NoQuorum(QuorumView view) => $"Run at least {view.Majority} replicas, and check the network and the database.";
 
+    public override string NoFirstQuorum(string voters) => NotAdded;
+
     public override string StopLosesQuorum(QuorumView view) =>
         $"The voters could not shrink in time, so the next start needs at least {view.Majority} replicas.";
 }

@@ -33,6 +33,8 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
 
     public override bool StopsHost => true;
 
+    public override bool IsReadyOnlyInCluster => true;
+
     /// <summary>The table of seats shows a process seconds before its node can greet the leader.</summary>
     public override bool ExpectsLearner => Keeper?.Read(holder => holder.ExpectsLearner) == true;
 
@@ -128,6 +130,10 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
             Keeper!.Farewell = Keeper.Farewell with { IsHandedOver = true };
     }
 
-    protected override IJournalStore OpenStore(ActorSystem system) =>
-        JournalExtension.Get(system, () => new SeatStore(ChosenSeat.Claim(Settings.NodeId))).Store;
+    protected override IJournalStore OpenStore(ActorSystem system)
+    {
+        foreach (var warning in ChosenSeat.WarningsOf(Settings.NodeId))
+            system.ConsensusLog("seat").Warning("{0}", warning);
+        return JournalExtension.Get(system, () => new SeatStore(ChosenSeat.Claim(Settings.NodeId))).Store;
+    }
 }

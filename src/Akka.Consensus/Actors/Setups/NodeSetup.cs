@@ -42,6 +42,9 @@ internal abstract class NodeSetup(Config config)
     /// <summary>Whether a failed node stops its host, even without <c>WithConsensusClustering</c>.</summary>
     public virtual bool StopsHost => false;
 
+    /// <summary>Whether the readiness check also waits until singletons and shards can respond.</summary>
+    public virtual bool IsReadyOnlyInCluster => false;
+
     /// <summary>Whether a process that is about to start could take this node's vote.</summary>
     public virtual bool ExpectsLearner => false;
 

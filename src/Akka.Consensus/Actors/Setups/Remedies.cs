@@ -23,6 +23,8 @@ internal class Remedies(bool hasNames = false)
 
     public virtual string NoQuorum(QuorumView view) => $"Start {string.Join(", ", view.Unreachable)}, or check the network.";
 
+    public virtual string NoFirstQuorum(string voters) => $"Start a majority of {voters}, and check that this node can reach them.";
+
     public virtual string IncompleteChange(string former) => $"It needs a majority of the former voters {former}, so start those that are "
         + "down. Until then, the members cannot change, and new voters may not be ready. If that majority is permanently lost, see "
         + "`akka-consensus recover --help`.";

@@ -1,0 +1,40 @@
+using Akka.Actor;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Names;
+using MemberStatus = Akka.Cluster.MemberStatus;
+
+namespace Akka.Consensus.Clustering.Joining;
+
+/// <summary>Whether singletons and shards can respond in a process that has a quorum. After a crash, the quorum returns first.</summary>
+internal static class ClusterReadiness
+{
+    // With the readiness check's own read, this stays below the second after which Kubernetes fails a probe.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>What they wait for; null for nothing, and without our downing provider.</summary>
+    public static async Task<string?> FindWaitAsync(ActorSystem system)
+    {
+        if (!ConsensusDowningProvider.IsUsedBy(system))
+            return null;
+        var (cluster, name) = (Cluster.Cluster.Get(system), ClusterName.Of(system));
+        var reading = RegistryReader.TryReadAsync(system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client, name);
+        await ((Task)reading).WaitAsync(Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var registry = reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
+        var members = cluster.State.Members.Select(member => ClusterName.OfMember(name, member.UniqueAddress));
+        return FindWait(cluster.SelfMember.Status, members, registry?.Members.Keys);
+    }
+
+    /// <param name="own">This member's status.</param>
+    /// <param name="members">The members of its Akka cluster.</param>
+    /// <param name="registered">The processes that hold their member locks, and so may hold leases; null if they are unknown.</param>
+    public static string? FindWait(MemberStatus own, IEnumerable<string> members, IEnumerable<string>? registered)
+    {
+        // A member is not up before the crashed ones are removed.
+        if (own is MemberStatus.Removed or MemberStatus.Joining or MemberStatus.WeaklyUp)
+            return "This node is not up in the Akka cluster yet.";
+        if (registered is null)
+            return "The members' locks could not be read in time.";
+        return registered.Except(members).Any() ? "The leases of a former process have not expired yet (akka.consensus.client.session-ttl)."
+            : null;
+    }
+}
