@@ -1,15 +1,9 @@
 # shellcheck shell=bash
-# For .ci/chart: stands in for the scheduler, the kubelet and DNS. It runs each pod as a process with the pod's arguments, environment,
-# volumes and readiness probe, in a network namespace of its own. These files in $work cause faults:
+# Stands in for the scheduler and the kubelet. It runs each pod as a process with the pod's readiness probe, in a network namespace of its
+# own. The caller defines prepare_volumes, start_container, and publish, which stands in for Services. These files in $work cause faults:
 #   POD.down    the pod's process is not restarted
 #   dns-cache   the names of new pods do not resolve
-: "${work:?}" "${tool:?}" "${peers:?}"
-
-# Usage: api PATH CURL-OPTION...
-api() {
-  curl --silent --show-error --fail --insecure --noproxy '*' --oauth2-bearer token \
-    "https://127.0.0.1:6443/api/v1/namespaces/default/$1" "${@:2}"
-}
+: "${work:?}"
 
 # Writes the data of a Secret or a ConfigMap as the kubelet does: it swaps a link above the files.
 project() {
@@ -29,38 +23,17 @@ probe() {
   curl --silent --fail-with-body --noproxy '*' --max-time 3 "$(< "$work/$1/$2")"
 }
 
-# Usage: start_container POD NUMBER-OF-ITS-ADDRESS
-start_container() {
-  local pod=$1 spec=$work/$1/spec.json environment=() arguments=() mounts name value
-  while read -r name value; do
-    case $value in
-      field:metadata.name) value=$pod ;;
-      secret:*) value=$(cat "$work/$pod/keys/${value#secret:}") ;;
-    esac
-    environment+=("$name=$value")
-  done < <(jq -r '.containers[0].env[] | select(.valueFrom.secretKeyRef.optional | not) | .name + " " + (.value // (.valueFrom
-    | if .fieldRef then "field:" + .fieldRef.fieldPath else "secret:" + .secretKeyRef.key end))' "$spec")
-  mapfile -t arguments < <(jq -r --arg pod "$pod" '.containers[0].args[] | gsub("[$][(]POD_NAME[)]"; $pod)' "$spec")
-  mkdir -p "$work/$pod/data"
-  mounts=$(jq -r --arg from "$work/$pod" '.containers[0].volumeMounts[] | select(.name != "tmp")
-    | "mkdir -p \(.mountPath) && mount --bind \($from)/\(.name) \(.mountPath)"' "$spec")
-  nsenter "--net=$work/net-$2" unshare --mount bash -ec "mount -t tmpfs none /run; mount -t tmpfs none /var/lib; $mounts; exec \"\$@\"" \
-    pod env "${environment[@]}" "$tool" "${arguments[@]}" >> "$work/$pod.log" 2>&1 &
-  echo $! > "$work/$pod/pid"
-}
-
 is_running() { [ -e "$work/$1/pid" ] && kill -0 "$(< "$work/$1/pid")" 2> /dev/null; }
 
 # Usage: create_sandbox POD NUMBER-OF-ITS-ADDRESS
 create_sandbox() {
   local at=$work/$1 ip=10.244.0.$2 kind
   api "pods/$1" | jq .spec > "$at/spec.json"
-  project secret "$(jq -r '.volumes[] | .secret.secretName // empty' "$at/spec.json")" "$at/tls"
-  project configmap "$(jq -r '.volumes[] | .configMap.name // empty' "$at/spec.json")" "$at/config"
-  project secret "$(jq -r '[.containers[0].env[].valueFrom.secretKeyRef.name // empty][0]' "$at/spec.json")" "$at/keys"
-  for kind in livenessProbe readinessProbe; do
-    jq -r --arg kind $kind --arg ip "$ip" '.containers[0] | .[$kind].httpGet as $get
-      | "http://\($ip):\(.ports[] | select(.name == $get.port).containerPort)\($get.path)"' "$at/spec.json" > "$at/$kind"
+  prepare_volumes "$1"
+  for kind in startupProbe livenessProbe readinessProbe; do
+    jq -r --arg kind $kind --arg ip "$ip" '.containers[0] | (.[$kind].httpGet // empty) as $get
+      | ((.ports[]? | select(.name == $get.port).containerPort) // $get.port) as $port
+      | "http://\($ip):\($port)\($get.path)"' "$at/spec.json" > "$at/$kind"
   done
   touch "$work/net-$2"
   unshare "--net=$work/net-$2" bash -ec "ip link add eth0 type veth peer name pod$2 netns 1
@@ -98,16 +71,6 @@ run_pod() {
   ip link delete "pod$2"
   umount "$work/net-$2"
   api "pods/$pod?gracePeriodSeconds=0" --request DELETE > /dev/null
-}
-
-# The name `locks` stands for the clients' Service. The file is mounted, so it must keep its inode.
-publish() {
-  local hosts="127.0.0.1 localhost" pod
-  for pod in "$@"; do
-    [ ! -e "$work/$pod/resolves" ] || hosts+=$'\n'"$(< "$work/$pod/ip") $pod.$peers $peers"
-    [ ! -e "$work/$pod/serves" ] || hosts+=$'\n'"$(< "$work/$pod/ip") locks"
-  done
-  [ "$hosts" = "$(< "$work/hosts")" ] || echo "$hosts" > "$work/hosts"
 }
 
 # Each new pod gets another IP address.

@@ -40,7 +40,7 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - if: matrix.part == 'chart' || matrix.part == 'workflow'
+      - if: matrix.part == 'chart' || matrix.part == 'deployment' || matrix.part == 'workflow'
         run: |
           conda create --yes --prefix "$RUNNER_TEMP/tools" --override-channels --channel conda-forge \
             actionlint etcd kubernetes-client kubernetes-helm kubernetes-server
