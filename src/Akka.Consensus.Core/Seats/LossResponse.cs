@@ -70,7 +70,7 @@ internal class LossResponse(long process, SeatSettings settings, SeatView view, 
         if (table.IsMajority(seat => Predates(seat, loss) && seat.AnsweredIn >= loss.NoticedIn))
             return table with { Loss = loss with { Phase = LossPhase.Over } };
         if (!table.IsMajority(seat => Predates(seat, loss)))
-            return table with { Loss = loss with { Phase = LossPhase.Waiting, RolledBackIn = table.Next } };
+            return table.WithOpenVoters() with { Loss = loss with { Phase = LossPhase.Waiting, RolledBackIn = table.Next } };
         return table.Challenging(table.OfVoters.Where(seat => seat.Holder != process && seat.AnsweredIn < loss.NoticedIn));
     }
 

@@ -94,6 +94,9 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public bool MustStopLast => Phase == SeatPhase.Held && Node.Membership.Voters is [var only] && only == Seat!.Id
         && Peers.Any(seat => seat.IsStopping);
 
+    /// <summary>Whether the node may know what the group has given up in a rollback.</summary>
+    private bool HasOutlived => _openedIn is { } openedIn && losses.HasOutlived(openedIn);
+
     public static SeatHolder Create(long process, SeatSettings settings, Seat? borrowed = null)
     {
         var view = new SeatView(settings);
@@ -153,7 +156,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         var left = Left(view.Table, farewell);
         if (outcome.HasFailed || ReferenceEquals(left, view.Table))
             yield break;
-        foreach (var statement in Change(left.With(Node.Membership), outcome))
+        foreach (var statement in Change(HasOutlived ? left : left.With(Node.Membership), outcome))
             yield return statement;
         if (!outcome.HasFailed && view.Table.Seats.Any(seat => Borrowed is null ? seat.Holder == process : IsOwn(seat)))
             outcome.Failure = "The table of seats has changed.";
@@ -273,7 +276,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
         if (Phase == SeatPhase.Held && Borrowed is null)
             Loans.Follow(table, Seat!);
-        if (_openedIn is { } openedIn && losses.HasOutlived(openedIn))
+        if (HasOutlived)
         {
             End("The database has lost rows, and too few voters still had them in memory. Restart this process, so that it continues "
                 + "from the state of the database.");

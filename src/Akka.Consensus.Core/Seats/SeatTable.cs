@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 
@@ -116,11 +117,15 @@ internal sealed record SeatTable
 
     public SeatTable Challenging(IEnumerable<Seat> seats) => With(seats.Select(seat => seat.Challenged(Next)));
 
+    /// <summary>After a rollback, the journals may lack the table's voters. So any membership of the epoch may replace them.</summary>
+    public SeatTable WithOpenVoters() =>
+        Revision == 0 ? this : this with { Revision = Math.Max(1, Revision - (Revision % NewEpoch.RevisionsPerEpoch)) };
+
     /// <summary>Records a newer membership of the table's own group.</summary>
     public SeatTable With(Membership membership)
     {
         var isOwn = Group == 0 ? Voters.Any(membership.UsedIds.Contains) : Group == membership.Group;
-        if (!isOwn || membership.Revision <= Revision)
+        if (!isOwn || membership.Revision < Revision || (membership.Revision == Revision && Voters.SequenceEqual(membership.Voters)))
             return this;
         var removed = Seats.Where(seat => membership.Retired.Contains(seat.Id)).Select(seat => seat with { IsRemoved = true });
         return With(removed) with

@@ -64,8 +64,18 @@ internal class SeatView(SeatSettings settings)
         _challenges.TryGetValue(seat.Index, out var seen) && seen.Row == seat.ChallengedIn ? seat.Wait - (Now - seen.Since) : null;
 
     /// <summary>The table in which the seats of exited and silent holders are free.</summary>
-    public SeatTable WithoutSilent(long self) =>
-        Table.With(Table.Seats.Where(seat => !seat.IsFree && seat.Holder != self && IsAbandoned(seat)).Select(seat => seat.Freed()));
+    /// <remarks>
+    /// If half of the voters are gone, all other holders are challenged too, once. The voters may have changed just before, and the
+    /// actual ones must not cost a second wait.
+    /// </remarks>
+    public SeatTable WithoutSilent(long self)
+    {
+        var held = Table.Seats.Where(seat => !seat.IsFree && seat.Holder != self).ToList();
+        var silentIn = Table.OfVoters.Where(IsSilent).Select(seat => seat.ChallengedIn).DefaultIfEmpty().Max();
+        var isStuck = !Table.IsMajority(seat => !seat.IsFree && !IsSilent(seat));
+        return Table.Challenging(held.Where(seat => isStuck && seat.AnsweredIn < silentIn))
+            .With(held.Where(IsAbandoned).Select(seat => seat.Freed()));
+    }
 
     /// <summary>
     /// Records how long the challenges have been open, so that a later process continues the wait. Otherwise an application that exits

@@ -10,7 +10,8 @@ internal static class TableChange
     {
         Invariant.Require(after.Number == before.Number, "a new row is not based on the last one");
         Invariant.Require(after.Seats.Length >= before.Seats.Length, "a seat disappears");
-        Invariant.Require(after.Revision >= before.Revision, "the voters return to an older revision");
+        Invariant.Require(after.Revision >= before.Revision || after.Loss?.RolledBackIn == before.Next,
+            "the voters return to an older revision");
         Invariant.Require(after.Seats.Count(seat => seat.Holder == writer && !seat.IsStopping) <= 1, "a process keeps two seats");
         foreach (var (old, seat) in before.Seats.Zip(after.Seats))
         {

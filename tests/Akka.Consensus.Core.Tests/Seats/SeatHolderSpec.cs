@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Simulation.Seats;
 using Xunit;
@@ -22,15 +24,55 @@ public sealed class SeatHolderSpec
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_learner_should_restart_if_a_change_of_voters_needs_a_free_seat(bool isChanging)
+    public void A_learner_should_borrow_a_free_seat_if_a_change_of_voters_needs_it(bool isChanging)
     {
         TakeSpareSeat();
         var former = Seat.Create(index: 2, generation: 0, Other, Table.Next);
+        _holder.Node = NodeStatus.Starting with { Address = "here" };
 
-        Change(Table.With(former) with { Former = isChanging ? [former.Id] : [] });
+        Change(Table.With(former) with { Former = isChanging ? [former.Id] : [], Revision = 1 });
         Poll(Wait);
 
-        Assert.Equal(isChanging ? SeatPhase.Ended : SeatPhase.Held, _holder.Phase);
+        Assert.Equal(SeatPhase.Held, _holder.Phase);
+        Assert.Equal(isChanging ? [former.Id] : [], _holder.Loans.Current.Select(loan => loan.Seat.Id));
+    }
+
+    [Fact]
+    public void A_holder_without_a_quorum_should_wait_for_other_replicas_and_then_borrow_only_a_majority_in_one_row()
+    {
+        LackQuorumOfFive(isDamaged: false);
+
+        Poll(Settings.Patience / 2 - Settings.PollInterval);
+        Assert.Empty(_holder.Loans.Current);
+        Poll(3 * Settings.PollInterval);
+
+        Assert.Equal(2, _holder.Loans.Current.Count);
+        Assert.Single(_holder.Loans.Current.DistinctBy(loan => loan.Seat.TakenIn));
+    }
+
+    [Fact]
+    public void A_holder_should_borrow_nothing_if_too_few_seats_are_intact()
+    {
+        LackQuorumOfFive(isDamaged: true);
+
+        Poll(Wait);
+
+        Assert.Empty(_holder.Loans.Current);
+        Assert.Contains("Their journals are damaged", _holder.DescribeWait(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_release_should_end_the_holds_of_borrowed_seats_before_it_frees_them()
+    {
+        LackQuorumOfFive(isDamaged: false);
+        Poll(Settings.Patience);
+        var borrowed = _holder.Loans.Current.Select(loan => loan.Holder).ToList();
+        borrowed.ForEach(holder => Execute(holder.Step()));
+        Assert.Equal([true, true], borrowed.Select(holder => holder.HeldUntil > _now));
+
+        Execute(_holder.Release(default, new Outcome()), before: _ => Assert.DoesNotContain(borrowed, holder => holder.HeldUntil > _now));
+
+        Assert.All(Table.Seats, seat => Assert.True(seat.IsFree));
     }
 
     [Theory]
@@ -135,6 +177,42 @@ public sealed class SeatHolderSpec
         Assert.Equal((LossPhase.Waiting, SeatPhase.Ended), (Table.Loss?.Phase, _holder.Phase));
     }
 
+    [Fact]
+    public void A_rollback_should_let_older_voters_replace_those_of_the_table_and_a_survivor_should_not_restore_them()
+    {
+        TakeSpareSeat();
+        Write(1);
+        var earlier = _content["log"];
+        Write(2);
+        var first = Membership.First(round: 1, [new Member(Table.Voters[0], MemberRole.Voter, LogIndex.Zero, Journal: 1)]);
+        _holder.Node = new NodeStatus("here", first with { Revision = 9 });
+
+        _content = _content.With("log", earlier);
+        Change(Table.With(Table.Seats[0].Freed()));
+        Poll(TimeSpan.FromSeconds(2));
+        Execute(_holder.Release(default, new Outcome()));
+
+        Assert.Equal((LossPhase.Waiting, true), (Table.Loss?.Phase, Table.Seats[1].IsFree));
+        Assert.Equal(3, Table.With(first with { Revision = 3 }).Revision);
+    }
+
+    [Fact]
+    public void A_silent_majority_should_cause_one_challenge_to_each_other_holder()
+    {
+        TakeSpareSeat();
+        Change(Table.With(Seat.Create(index: 2, generation: 0, Other, Table.Next).TakenBy(Other + 1, Wait, Table.Next)));
+        Poll(Wait);
+        Assert.Equal(0, Table.Seats[2].ChallengedIn);
+
+        Change(Table.Challenging([Table.Seats[0]]));
+        Poll(TimeSpan.FromSeconds(5));
+        Assert.NotEqual(0, Table.Seats[2].ChallengedIn);
+        Change(Table.With(Table.Seats[2] with { ChallengedIn = 0, AnsweredIn = Table.Next }));
+        Poll(Wait);
+
+        Assert.Equal(0, Table.Seats[2].ChallengedIn);
+    }
+
     [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
@@ -206,7 +284,7 @@ public sealed class SeatHolderSpec
             Poll(TimeSpan.FromSeconds(1));
         Assert.Null(_holder.DescribeWait());
 
-        Poll(TimeSpan.FromSeconds(5));
+        Poll(Settings.Patience);
 
         Assert.Contains("no process runs", _holder.DescribeWait(), StringComparison.Ordinal);
     }
@@ -282,6 +360,16 @@ public sealed class SeatHolderSpec
         Change(Table.With(Table.Seats[0] with { AnsweredIn = Table.Next, ChallengedIn = 0 }));
         Poll(TimeSpan.FromSeconds(2));
         Assert.Equal((SeatPhase.Held, 1), (_holder.Phase, _holder.Seat?.Index));
+    }
+
+    /// <summary>The holder is one of five voters. The other seats are free, and all but one of them may be damaged.</summary>
+    private void LackQuorumOfFive(bool isDamaged)
+    {
+        TakeSpareSeat();
+        var table = Table.With(Table.Seats[0].Freed())
+            .With(Enumerable.Range(2, 3).Select(index => Seat.Create(index, 0, Other, Table.Next) with { IsDamaged = isDamaged }));
+        Change(table with { Voters = [.. table.Seats.Select(seat => seat.Id)], Revision = 1 });
+        _holder.Node = NodeStatus.Starting with { Address = "here", LacksQuorum = true };
     }
 
     private void Write(params long[] numbers) => Execute(new SeatJournal(_holder, Settings.Commits)

@@ -23,7 +23,7 @@ public sealed class SeatInvariantsSpec
         Refuse("not based on the last one", Table with { Number = 2 });
         Refuse("a seat disappears", Table with { Seats = [Own, Challenged] });
         Refuse("an older revision", Table with { Revision = 1 });
-        Refuse("holds two seats", Table.With(Removed.TakenBy(Writer, Settings.TakeoverWait, Table.Next)));
+        Refuse("keeps two seats", Table.With(Removed.TakenBy(Writer, Settings.TakeoverWait, Table.Next)));
         Refuse("a removed id returns", Table.With(Removed with { IsRemoved = false }));
         Refuse("the next range of rows", Table.With(Seat.Create(Removed.Index, Removed.Generation, Writer, Table.Next)));
         Refuse("a holder that does not take it", Table.With(Removed.TakenBy(process: 5, Settings.TakeoverWait, Table.Next)));
