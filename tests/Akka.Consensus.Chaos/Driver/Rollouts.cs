@@ -29,7 +29,7 @@ internal sealed class Rollouts(Run run)
     }
 
     /// <summary>Stops the oldest replicas together, so that those with the votes and the singletons go.</summary>
-    public Task ShrinkAsync(int to) => RemoveAsync([.. Deployment.Members.SkipLast(to)], Signal.Terminate);
+    public Task ShrinkAsync(int to, Signal signal = Signal.Terminate) => RemoveAsync([.. Deployment.Members.SkipLast(to)], signal);
 
     public void Grow(int to)
     {

@@ -27,6 +27,8 @@ internal static class SeatScenarios
         new("seats-kill", Three, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, run.FailoverTime)) { KeepsSessions = true },
         new("seats-kill-all", Impatient, (run, _) => KillAllAsync(run, limit: Impatient.TakeoverWait + AfterTakeover)),
         new("seats-kill-all-proven", Three with { SharesFolder = true }, (run, _) => KillAllAsync(run, limit: StartLimit)),
+        new("seats-kill-two", Impatient, (run, _) => LeaveOneAsync(run, survivors: 1)),
+        new("seats-kill-all-start-one", Impatient, (run, _) => LeaveOneAsync(run, survivors: 0)),
         new("seats-database-refuses", Three, (run, _) => LoseDatabaseAsync(run, isSilent: false)) { KeepsSessions = true },
         new("seats-database-silent", Three, (run, _) => LoseDatabaseAsync(run, isSilent: true)) { KeepsSessions = true },
         new("seats-paused-holder", Impatient with { Seats = 1 }, PauseHolderAsync),
@@ -89,6 +91,20 @@ internal static class SeatScenarios
         await new Rollouts(run).ReplaceAllAsync(Signal.Kill);
         if (await UntilServedAsync(run, killedAt) is var seconds && seconds > limit)
             run.Report($"Service returned after {seconds:0.0} s, but the limit is {limit} s.");
+    }
+
+    /// <summary>One replica must serve although no voter has handed over its vote. Then the others return.</summary>
+    private static async Task LeaveOneAsync(Run run, int survivors)
+    {
+        var rollouts = new Rollouts(run);
+        await rollouts.ShrinkAsync(to: survivors, Signal.Kill);
+        var (killedAt, limit) = (Record.Now, Impatient.TakeoverWait + AfterTakeover);
+        rollouts.Grow(to: 1);
+        if (await UntilServedAsync(run, killedAt) is var seconds && seconds > limit)
+            run.Report($"Service returned after {seconds:0.0} s, but the limit is {limit} s.");
+        await run.RecoverAsync();
+        rollouts.Grow(to: 3);
+        await run.RecoverAsync(StartLimit);
     }
 
     private static async Task RestoreAsync(Run run)

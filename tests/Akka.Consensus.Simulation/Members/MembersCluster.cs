@@ -55,6 +55,9 @@ internal sealed class MembersCluster : Observer
 
     public Membership Membership => Log.Membership;
 
+    /// <summary>Finds the node in whose process the clients run. While there is none, they try random nodes.</summary>
+    public Func<NodeId?>? Gateway { get; set; }
+
     public Node? Leader => Nodes.Find(n => RoleOf(n, Role.Proposer).Core is AdministeredLeader { Leader.IsServing: true });
 
     public Node NodeOf(NodeId id) => Group.Role(RoleAddress.Acceptor(id)).Node;
@@ -63,7 +66,8 @@ internal sealed class MembersCluster : Observer
         Group.Route is null ? Group.Role(new RoleAddress(role, node.Name)) : node.Roles.First(own => own.Address.Role == role);
 
     /// <summary>A node for a client to ask: mostly a member.</summary>
-    public NodeId AnyNode() => World.Random.Percent(85) ? World.Random.Pick(Membership.Members).Id : World.Random.Pick(Nodes).Id;
+    public NodeId AnyNode() => Gateway?.Invoke()
+        ?? (World.Random.Percent(85) ? World.Random.Pick(Membership.Members).Id : World.Random.Pick(Nodes).Id);
 
     /// <summary>Adds a stopped node with an empty disk. Its links and its disk have faults for as long as the others do.</summary>
     /// <param name="id">The node's id.</param>

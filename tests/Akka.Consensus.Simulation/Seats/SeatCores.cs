@@ -33,6 +33,12 @@ internal enum SeatFlaw
     NeverRewrites,
     SurvivorsOutliveARollback,
     RollbackDoesNotWait,
+    NeverBorrows,
+    BorrowsASilentSeat,
+    FormerVotersNotBorrowed,
+    FreesARunningLoan,
+    NeverReturns,
+    BorrowsOnlyTheLog,
     DiscardsMembers,
     DiscardsTransactions,
     NeverReleases,
@@ -46,21 +52,27 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
 
     public bool SendsWithoutAHold => flaw == SeatFlaw.SendsWithoutAHold;
 
+    public bool BorrowsOnlyTheLog => flaw == SeatFlaw.BorrowsOnlyTheLog;
+
     public bool TimesFromTheAnswer => flaw == SeatFlaw.HoldTimedFromTheAnswer;
 
     public bool Sends(Statement statement) => flaw != SeatFlaw.TableNotTrimmed || statement is not DeleteRows { Stream: SeatTable.Stream };
 
-    public SeatHolder NewHolder(long process, SeatSettings settings)
+    public SeatHolder NewHolder(long process, SeatSettings settings, Seat? borrowed = null)
     {
         if (flaw == SeatFlaw.None)
-            return SeatHolder.Create(process, settings);
+            return SeatHolder.Create(process, settings, borrowed);
         if (flaw == SeatFlaw.DriftIgnored)
             settings = settings with { ClockDrift = 0 };
         settings = settings with { Commits = TimesOf(settings) };
         var view = new WrongView(settings, flaw);
         var repair = flaw == SeatFlaw.NeverAudits ? new NoAudit(settings, view) : new RowRepair(settings, view);
         return new WrongHolder(process, settings, view, new WrongChoice(process, settings, view, flaw), repair,
-            new WrongResponse(process, settings, view, repair, flaw), flaw);
+            new WrongResponse(process, settings, view, repair, flaw), flaw)
+        {
+            Borrowed = borrowed,
+            Loans = new WrongLoans(process, settings, view, seat => NewHolder(process, settings, seat), flaw),
+        };
     }
 
     public SeatJournal NewJournal(SeatHolder holder, SeatSettings settings, Func<long> wallClock) =>
@@ -86,6 +98,31 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         public override bool MayRewrite => flaw != SeatFlaw.NeverRewrites && base.MayRewrite;
 
         public override bool HasOutlived(long openedIn) => flaw != SeatFlaw.SurvivorsOutliveARollback && base.HasOutlived(openedIn);
+    }
+
+    private sealed class WrongLoans(long process, SeatSettings settings, SeatView view, Func<Seat, SeatHolder> newHolder, SeatFlaw flaw)
+        : SeatLoans(process, settings, view)
+    {
+        protected override SeatHolder NewHolder(Seat seat) => newHolder(seat);
+
+        protected override bool HasEnded(Loan loan) =>
+            base.HasEnded(loan) || (flaw == SeatFlaw.FreesARunningLoan && loan.Phase != LoanPhase.Needed);
+
+        protected override bool MayBorrow(Seat seat) => flaw switch
+        {
+            SeatFlaw.NeverBorrows => false,
+            SeatFlaw.BorrowsASilentSeat => !seat.IsDamaged,
+            _ => base.MayBorrow(seat),
+        };
+
+        protected override List<Seat> FindLacking(SeatTable table, NodeStatus node) =>
+            base.FindLacking(flaw == SeatFlaw.FormerVotersNotBorrowed ? table with { Former = [] } : table, node);
+
+        protected override void Review(Loan loan, SeatTable table)
+        {
+            if (flaw != SeatFlaw.NeverReturns)
+                base.Review(loan, table);
+        }
     }
 
     private sealed class WrongView(SeatSettings settings, SeatFlaw flaw) : SeatView(settings)

@@ -44,6 +44,8 @@ internal sealed class SeatsSubject : Subject
         New("rule 10: rows counted on any server", SeatFlaw.LossBelievedFromARead, SeatsChecker.NoFalseLoss),
         New("rule 10: old rows never counted", SeatFlaw.NeverAudits, RowLosses.Repairs),
         New("rule 10: rows never written again", SeatFlaw.NeverRewrites, RowLosses.Repairs),
+        New("rule 12: seat borrowed before it is free", SeatFlaw.BorrowsASilentSeat, SeatsChecker.OneHolder),
+        New("rule 12: borrowed seat freed before its hold ends", SeatFlaw.FreesARunningLoan, SeatsChecker.OneHolder),
         New("journal of a member discarded", SeatFlaw.DiscardsMembers, SeatsChecker.Kept),
         New("journal with transactions discarded", SeatFlaw.DiscardsTransactions, SeatsChecker.Kept),
         New("silent seat never taken", SeatFlaw.NeverTakes, SeatsRun.Recovers),

@@ -65,6 +65,28 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    [Trait("Tier", "gate")]
+    public async Task The_last_of_three_voters_should_become_the_only_one_and_keep_what_the_others_have_decided()
+    {
+        const string WithKey = "group-key = a-key-that-all-three-replicas-have";
+        var all = await Task.WhenAll(StartAsync(WithKey), StartAsync(WithKey), StartAsync(WithKey));
+        await Task.WhenAll(all.Select(replica => replica.UntilVotersAsync(3)));
+        await all[1].DecideAsync("first");
+        var (token, last) = (await all[2].TokenAsync(), all[0]);
+
+        // Without a hold, they cannot hand over their votes.
+        Array.ForEach(all[1..], replica => replica.Keeper.Lose(new JournalException("The test ends this hold.")));
+        await Task.WhenAll(all[1..].Select(replica => replica.DisposeAsync().AsTask()));
+
+        await last.UntilVotersAsync(1);
+        await UntilAsync(() => last.Keeper.Read(holder => holder.View.Table.Seats.Count(seat => !seat.IsFree)) == 1);
+        Assert.True(await last.TokenAsync() > token);
+        Assert.Equal("first", await last.DecideAsync("second"));
+        await Task.WhenAll(StartAsync(WithKey), StartAsync(WithKey));
+        await last.UntilVotersAsync(3);
+    }
+
+    [Fact]
     public async Task Two_phase_commit_should_warn_once()
     {
         var replica = await StartAsync();

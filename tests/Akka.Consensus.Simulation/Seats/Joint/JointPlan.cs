@@ -15,7 +15,7 @@ internal sealed record JointPlan(SeatsPlan Seats, int Voters, GroupSettings Grou
 
     private static readonly FaultRow[] NetworkFaults =
     [
-        FaultTable.Rows[(int)Fault.Overtaking],
+        FaultTable.Rows[(int)Fault.Overtaking] with { Share = 100 },
         FaultTable.Rows[(int)Fault.Straggling],
         new(Fault.Clogging, Measure.Interval, 40, 20 * Second, 2 * Second),
         new(Fault.OneWay, Measure.Interval, 30, 20 * Second, 3 * Second),
@@ -61,7 +61,7 @@ internal sealed record JointPlan(SeatsPlan Seats, int Voters, GroupSettings Grou
             Drift = random.Pick([10_000, 30_000]),
             DelayMax = random.Pick([3, 10, 20]) * Schedule.Millisecond,
             PartitionMax = random.Pick([1, 3, 10]) * Second,
-            FaultyTime = random.Between(5, 10) * seats.Wait,
+            FaultyTime = random.Between(7, 12) * seats.Wait,
         });
         var group = new GroupSettings
         {

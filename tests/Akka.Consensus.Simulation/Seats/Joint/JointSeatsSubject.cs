@@ -12,6 +12,7 @@ internal enum JointProbe
     LockWasGrantedAfterARestore,
     GroupStartedAfterARepair,
     LockWasGrantedAfterARollback,
+    LastReplicaInheritedATransactionInDoubt,
 }
 
 /// <summary>
@@ -38,6 +39,7 @@ internal sealed class JointSeatsSubject : Subject
     [
         "L1", "L2", "R1", "R2", SeatedGroup.OneGroup, SeatedGroup.Odd, Operations.Quorum, Operations.Crashes,
         Liveness.Rule(Operations.Serves), Liveness.Rule(Operations.Settles), Liveness.Rule(RowLosses.Repairs), Operations.Survivors,
+        Liveness.Rule(LastReplica.Serves), Liveness.Rule(LastReplica.Alone), Liveness.Rule(LastReplica.Decides),
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
@@ -50,6 +52,10 @@ internal sealed class JointSeatsSubject : Subject
         New("rule 10: rows never written again", SeatFlaw.NeverRewrites, Liveness.Rule(RowLosses.Repairs)),
         New("rule 11: no wait after a rollback", SeatFlaw.RollbackDoesNotWait, "L1"),
         New("rule 11: survivors outlive a rollback", SeatFlaw.SurvivorsOutliveARollback, Operations.Survivors),
+        New("rule 12: seats never borrowed", SeatFlaw.NeverBorrows, Liveness.Rule(LastReplica.Serves)),
+        New("rule 12: former voters' seats never borrowed", SeatFlaw.FormerVotersNotBorrowed, Liveness.Rule(LastReplica.Alone)),
+        New("rule 12: seats never returned", SeatFlaw.NeverReturns, Liveness.Rule(LastReplica.Alone)),
+        New("rule 12: borrowed node without an acceptor of Paxos Commit", SeatFlaw.BorrowsOnlyTheLog, Liveness.Rule(LastReplica.Decides)),
         InDuels("silent seat never taken", SeatFlaw.NeverTakes, Liveness.Rule(Operations.Serves)),
         New("voters never shrink to one", GroupFlaw.PolicyOfDisks, Operations.Quorum),
         New("voters grow one by one", GroupFlaw.GrowsOneByOne, SeatedGroup.Odd),

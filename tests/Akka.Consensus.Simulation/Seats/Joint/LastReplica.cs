@@ -25,19 +25,26 @@ internal sealed class LastReplica(ReplicaSet replicas, SeatedGroup group, Prng r
     {
         var older = InDoubt.ToList();
         World.Pass(random.Between(Second, 3 * Second));
+        if (hasAllUsers && group.Plan.HasTransactions)
+            PassUntil(() => InDoubt.Except(older).Any(), limit: 10 * Second);
         replicas.Wanted = 1;
+        group.Cluster.Gateway = () => replicas.Processes.Find(process => process.IsActive)?.Holder.Seat!.Id;
         Action[] losses = [() => Crash(keep: 1), () => Crash(keep: 0), StopWithoutDatabase];
         random.Pick(losses)();
         if (random.Percent(30))
             CrashHalfway();
         World.Pass(Second);
+        if (hasAllUsers && InDoubt.Except(older).Any())
+            World.Probes.Hit(JointProbe.LastReplicaInheritedATransactionInDoubt);
         var (seen, token, registers, commits) = (group.Seen, group.Seen.Token, group.Seen.Registers.Count, group.Seen.Commits);
         Demand(Serves, replicas.Plan.Wait + 19 * Second, () => seen.Token != token);
-        Demand(Alone, 30 * Second, () => replicas.Holders.ToList() is [JointProcess { IsActive: true, Node.Id: var id } last]
+        Demand(Decides, 25 * Second, () => !hasAllUsers || !InDoubt.Except(older).Any());
+
+        // A change of voters waits up to 30 s for transactions.
+        Demand(Alone, 45 * Second, () => replicas.Holders.ToList() is [JointProcess { IsActive: true, Node.Id: var id } last]
             && last.Membership is { IsChanging: false, Voters: [var voter] } && voter == id);
         if (!hasAllUsers)
             return;
-        Demand(Decides, 30 * Second, () => !InDoubt.Except(older).Any());
         Demand(Operations.Serves, 30 * Second,
             () => seen.Registers.Count > registers && (seen.Commits > commits || !group.Plan.HasTransactions));
     }
@@ -55,13 +62,21 @@ internal sealed class LastReplica(ReplicaSet replicas, SeatedGroup group, Prng r
         World.Pass(Second);
     }
 
+    /// <summary>Kills the replica after it has borrowed seats, or during its change of voters.</summary>
     private void CrashHalfway()
     {
-        var end = World.Schedule.Now + replicas.Plan.Wait + 15 * Second;
-        while (World.Schedule.Now < end && !replicas.Processes.Exists(process => process.Borrowed.Any()))
-            World.Pass(Second / 10);
-        World.Pass(random.Between(1, 4 * Second));
+        var isInChange = random.Percent(50);
+        PassUntil(() => replicas.Processes.Exists(process => process.Borrowed.Any()), limit: replicas.Plan.Wait + 15 * Second);
+        if (isInChange)
+            PassUntil(() => replicas.Processes.Exists(process => process is JointProcess { Membership.IsChanging: true }), 10 * Second);
+        World.Pass(random.Between(1, isInChange ? Second / 4 : 4 * Second));
         Crash(keep: 0);
+    }
+
+    private void PassUntil(Func<bool> condition, long limit)
+    {
+        for (var end = World.Schedule.Now + limit; World.Schedule.Now < end && !condition();)
+            World.Pass(10 * Schedule.Millisecond);
     }
 
     private void Demand(string what, long within, Func<bool> condition)

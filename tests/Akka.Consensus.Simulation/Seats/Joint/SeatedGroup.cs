@@ -106,6 +106,8 @@ internal sealed class SeatedGroup
     private IRecipient? Route(RoleHost from, RoleAddress to)
     {
         var (sender, isForNode) = (_processes.GetValueOrDefault(from.Node), to.Role is not (Role.Client or Role.Participant));
+        if (_shell.BorrowsOnlyTheLog && sender is { Loan: not null } && from.Address.Role is Role.CommitAcceptor)
+            return null;
         if (sender is not null && isForNode && to.Node == from.Node.Id)
             return sender.RoleOf(to.Role);
 
