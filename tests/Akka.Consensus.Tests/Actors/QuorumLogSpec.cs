@@ -51,7 +51,7 @@ public sealed class QuorumLogSpec
     {
         Run("in-database = on, name = seat-0, voters = 5", (60, "", "b"), (60, "bc", null));
 
-        _log.ShouldBe("^WARNING The voter b is unreachable", "^WARNING The voter c", "^ERROR The quorum is lost.* Run at least 2 replicas");
+        _log.ShouldBe("^WARNING The voter b is unreachable", "^WARNING The voter c", "^ERROR The quorum is lost.* takes their place");
     }
 
     [Theory]

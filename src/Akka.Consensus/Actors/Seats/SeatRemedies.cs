@@ -11,17 +11,17 @@ internal sealed class SeatRemedies : Remedies
     public override string UnreachableVoter => "Start another replica.";
 
     public override string UnreachableMajority =>
-        "Start more replicas, or fix the network or the database. A crashed voter's seat is free after takeover-wait.";
+        "Check the network and the database. If voters have crashed, a running replica takes their place after takeover-wait.";
 
     public override string UnreachableNewVoter => "No process runs on its seat. Start another replica.";
 
     public override string IncompleteChange(string former) => $"It needs a majority of the former voters {former}, and the new ones must "
         + "catch up. Until then, new replicas may not be ready. Check the network and the database.";
 
-    public override string NoQuorum(QuorumView view) => $"Run at least {view.Majority} replicas, and check the network and the database.";
+    public override string NoQuorum(QuorumView view) => UnreachableMajority;
 
     public override string NoFirstQuorum(string voters) => NotAdded;
 
     public override string StopLosesQuorum(QuorumView view) =>
-        $"The voters could not shrink in time, so the next start needs at least {view.Majority} replicas.";
+        "The voters could not shrink in time, so a single replica needs some seconds more to restore the quorum.";
 }
