@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Consensus.Actors.Seats;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal.Plugin;
@@ -58,12 +57,12 @@ public sealed class SeatStopSpec : TestBed
     public async Task A_signal_should_release_a_seat_whose_ActorSystem_has_not_started()
     {
         using var guard = new StartGuard(_exited.SetResult);
-        var id = new NodeId((await ChooseAsync(guard, Connection)).GetString("akka.consensus.node-id"));
+        await ChooseAsync(guard, Connection);
 
         guard.OnSignal(new PosixSignalContext(PosixSignal.SIGINT));
 
         Assert.Equal(130, await _exited.Task.WaitAsync(Patience));
-        Assert.Throws<OperationCanceledException>(() => ChosenSeat.Claim(id));
+        Assert.Throws<OperationCanceledException>(guard.HandOver);
         await (await StartAsync()).TokenAsync();
     }
 
