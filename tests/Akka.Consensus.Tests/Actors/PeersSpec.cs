@@ -207,6 +207,28 @@ public sealed class PeersSpec : IAsyncLifetime
             MessageCodec.ReadPacket(MessageCodec.Write(Said(null).For(Core.RoleAddress.Acceptor(node)))), ActorAt(Elsewhere), Receiver);
     }
 
+    [Fact(DisplayName = "A node that has left the cluster and returns at another address should be refused without a warning")]
+    public void A_successor_should_only_be_too_early()
+    {
+        var (peers, next) = (Peers("akka.consensus { node-id = node-1, election-timeout = 1m }"), Elsewhere.WithPort(2));
+        peers.Add(Other, Elsewhere);
+        Assert.False(peers.Senders.IsTooEarly(Said(null), ActorAt(next)));
+
+        peers.Remove(Other, Elsewhere);
+
+        Assert.Equal(Origin.Elsewhere, OriginOf(peers, next));
+        Assert.True(peers.Senders.IsTooEarly(Said(null), ActorAt(next)));
+        Assert.False(peers.Senders.IsTooEarly(new Packet(Core.RoleAddress.Proposer(Other), new Heartbeat()), ActorAt(next)));
+        Assert.False(peers.Senders.IsTooEarly(Said(null), ActorAt(Elsewhere)));
+
+        // A message in this node's own name, or while the former process still sends, is that of a copy.
+        peers.Add(Self, Elsewhere);
+        peers.Remove(Self, Elsewhere);
+        Assert.False(peers.Senders.IsTooEarly(Said(Core.RoleAddress.Proposer(Self)), ActorAt(next)));
+        Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere));
+        Assert.False(peers.Senders.IsTooEarly(Said(null), ActorAt(next)));
+    }
+
     [Fact(DisplayName = "A closed connection should make the current voter suspect, not earlier nodes at its address")]
     public void A_closed_connection_should_name_the_present_voter()
     {

@@ -46,6 +46,13 @@ internal sealed class AddressBook(TimeSpan timeout)
             return EntryOf(node)?.IsHeardElsewhere(now, address) == true;
     }
 
+    /// <summary>Whether a node has left the cluster and is silent at another address, so that it can soon move to this one.</summary>
+    public bool MaySoonMove(TimeSpan now, NodeId node, NodeAddress address)
+    {
+        lock (_lock)
+            return EntryOf(node) is { IsInCluster: false } entry && entry.Address != address && !entry.IsHeardElsewhere(now, address);
+    }
+
     /// <summary>Whether any node's messages arrive from an address.</summary>
     public bool IsHeardAt(TimeSpan now, NodeAddress address)
     {

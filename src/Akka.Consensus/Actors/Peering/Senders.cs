@@ -62,12 +62,17 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
         };
     }
 
-    /// <summary>Whether a message was refused only because this process knows no members yet. Its sender repeats it.</summary>
-    public bool IsTooEarly(Packet packet, IActorRef sender) => !settings.HasGroupKey && peers.AwaitsMembers && packet.From.Role switch
+    /// <summary>
+    /// Whether a message was refused only because this process knows no members yet, or not yet the new address of a node, such as that
+    /// of a seat's next holder. Its sender repeats it.
+    /// </summary>
+    public bool IsTooEarly(Packet packet, IActorRef sender) => !settings.HasGroupKey && packet.From.Role switch
     {
-        Role.Participant => MayBe(packet.From.Name, sender) && SenderCheck.Passes(packet.From, Origin.ItsParticipant, packet.Message),
-        Role.Client => packet.Message is CoordinatorRequest { IsProven: true },
-        _ => false,
+        Role.Participant => peers.AwaitsMembers && MayBe(packet.From.Name, sender)
+            && SenderCheck.Passes(packet.From, Origin.ItsParticipant, packet.Message),
+        Role.Client => peers.AwaitsMembers && packet.Message is CoordinatorRequest { IsProven: true },
+        _ => packet is { Stamp: not null, Message: not ClientMessage } && packet.From.Node != settings.NodeId
+            && peers.Book.MaySoonMove(Clock.Now, packet.From.Node, sender.Path.Address),
     };
 
     /// <summary>Whether a refused message is that of a second process with a node's id.</summary>
