@@ -60,6 +60,7 @@ run_pod() {
   deadline=$((SECONDS + $(< "$at/grace")))
   rm -f "$at/serves"
   echo "$SECONDS s: $pod is terminating"
+  sleep "$(jq '.containers[0].lifecycle.preStop.sleep.seconds // 0' "$at/spec.json")"
   if is_running "$pod"; then kill -TERM "$(< "$at/pid")"; fi
   while is_running "$pod"; do
     [ $SECONDS -lt $deadline ] || kill -KILL "$(< "$at/pid")"
