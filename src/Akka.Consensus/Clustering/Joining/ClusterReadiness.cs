@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Locks;
 using Akka.Consensus.Names;
 using MemberStatus = Akka.Cluster.MemberStatus;
 
@@ -20,7 +19,11 @@ internal static class ClusterReadiness
         var reading = RegistryReader.TryReadAsync(system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client, name);
         await ((Task)reading).WaitAsync(Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var registry = reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
+
+        // Read for each probe. If it lags behind the cluster events, a later probe passes.
+#pragma warning disable RS0030
         var members = cluster.State.Members.Select(member => ClusterName.OfMember(name, member.UniqueAddress));
+#pragma warning restore RS0030
         return FindWait(cluster.SelfMember.Status, members, registry?.Members.Keys);
     }
 
