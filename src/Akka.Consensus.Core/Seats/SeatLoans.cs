@@ -45,8 +45,12 @@ internal class SeatLoans(long process, SeatSettings settings, SeatView view)
             return table;
 
         // A process that waits for one of them gets it after the loan.
-        return table.With(lacking.Select(seat => seat.TakenBy(process, settings.TakeoverWait, table.Next)
-            with { IsStopping = true, Address = node.Address, Successor = seat.Successor }));
+        return table.With(lacking.Select(seat => seat.TakenBy(process, settings.TakeoverWait, table.Next) with
+        {
+            IsStopping = true,
+            Address = node.Address,
+            Successor = seat.Successor,
+        }));
     }
 
     /// <summary>Rule 6, for the seats that the process releases together with its own.</summary>

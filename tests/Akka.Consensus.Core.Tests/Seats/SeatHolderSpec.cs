@@ -322,6 +322,17 @@ public sealed class SeatHolderSpec
     }
 
     [Fact]
+    public void A_process_should_take_no_seat_in_the_step_during_which_it_is_told_to_stop()
+    {
+        Change(WithVoter().With(WithVoter().Seats[0].Freed()));
+        Poll(TimeSpan.FromSeconds(1));
+
+        Execute(_holder.Step(), before: _ => new SeatKeeper(_holder).Stop());
+
+        Assert.True(Table.Seats[0].IsFree);
+    }
+
+    [Fact]
     public void A_new_challenge_should_begin_the_wait_again()
     {
         Change(WithVoter());

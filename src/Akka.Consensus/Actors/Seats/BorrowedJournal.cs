@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Serialization;
