@@ -51,7 +51,8 @@ internal sealed partial class FleetRun
 
     private static readonly long[] UsableSyncTimes = [Schedule.Millisecond, .. SyncTimes.Where(time => time <= SlowestUsableSync)];
 
-    private static readonly long[] HandOverSyncTimes = [.. new[] { 0.6, 0.9, 1.2, 1.5 }.Select(seconds => (long)(seconds * Second))];
+    // With slower ones, an election can interrupt the change, and ends the renewals by the former leader.
+    private static readonly long[] HandOverSyncTimes = [.. new[] { 0.6, 0.9, 1.2 }.Select(seconds => (long)(seconds * Second))];
 
     private readonly Observations _seen = new();
     private readonly Prng _random;
