@@ -40,8 +40,9 @@ internal class SeatLoans(long process, SeatSettings settings, SeatView view)
         var lacking = FindLacking(table, node);
         _lackingSince = lacking.Count == 0 ? null : _lackingSince ?? view.Now;
 
-        // Replicas that start together are about to take these seats.
-        if (!view.HasWaited(_lackingSince, settings.Patience / 2))
+        // Replicas that start together are about to take these seats. During the wait for a takeover, they would have reserved them.
+        var isUnclaimed = lacking.TrueForAll(seat => seat.Successor == 0 && view.HasJustTimedOut(seat));
+        if (!isUnclaimed && !view.HasWaited(_lackingSince, settings.Patience / 2))
             return table;
 
         // A process that waits for one of them gets it after the loan.

@@ -50,7 +50,7 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
         var found = $"The group has no quorum, and no process runs on the voters' seats {string.Join(", ", missing.Select(s => s.Name))}.";
         return waits.Count < excess
             ? $"{found} Their journals are damaged. Stop all replicas, and restore the database."
-            : $"{found} A running replica takes their place in about {Math.Max(0, Math.Ceiling(waits[excess - 1].TotalSeconds)) + 5} s.";
+            : $"{found} A running replica takes their place in about {Math.Max(5, Math.Ceiling(waits[excess - 1].TotalSeconds))} s.";
 
         // How many more seats lack a process than a majority can do without.
         int Excess(IReadOnlyList<NodeId> voters) => missing.Count(seat => voters.Contains(seat.Id)) - ((voters.Count - 1) / 2);

@@ -59,6 +59,10 @@ internal class SeatView(SeatSettings settings)
     /// <summary>Whether a seat's holder has left a challenge unanswered. One that runs answers with its next poll.</summary>
     public bool IsSilent(Seat seat) => seat.Wait - RemainingWait(seat) >= 3 * settings.PollInterval;
 
+    /// <summary>Whether the wait for a seat's last challenge has just ended.</summary>
+    public bool HasJustTimedOut(Seat seat) => _challenges.TryGetValue(seat.Index, out var seen)
+        && Now - seen.Since - settings.TakeoverWait is { Ticks: >= 0 } over && over < settings.Patience;
+
     /// <summary>How much longer a seat's challenge must stay open; null if there is none.</summary>
     public TimeSpan? RemainingWait(Seat seat) =>
         _challenges.TryGetValue(seat.Index, out var seen) && seen.Row == seat.ChallengedIn ? seat.Wait - (Now - seen.Since) : null;

@@ -50,6 +50,20 @@ public sealed class SeatHolderSpec
         Assert.Single(_holder.Loans.Current.DistinctBy(loan => loan.Seat.TakenIn));
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(Other + 1, false)]
+    public void A_holder_should_borrow_a_seat_at_its_takeover_unless_another_process_has_reserved_it(long successor, bool borrows)
+    {
+        TakeSpareSeat();
+        Change(Table.With(Table.Seats[0].Challenged(Table.Next) with { Wait = Wait, Successor = successor }) with { Revision = 1 });
+        _holder.Node = NodeStatus.Starting with { Address = "here", LacksQuorum = true };
+
+        Poll(Wait + 2 * Settings.PollInterval);
+
+        Assert.Equal(borrows ? 1 : 0, Table.Seats[0].Holder);
+    }
+
     [Fact]
     public void A_holder_should_borrow_nothing_if_too_few_seats_are_intact()
     {
