@@ -1,10 +1,14 @@
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Actors.Restoring;
+using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;
 using Akka.Hosting;
@@ -61,7 +65,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         await UntilAsync(() => next.Log.Any(line => line.Contains("whose holder is stopping", StringComparison.Ordinal)));
         await old.DisposeAsync();
         Assert.True(await next.TokenAsync() > token);
-        Assert.Equal(Cluster.Cluster.Get(next.System).SelfAddress, next.Consensus.Peers.Find(new Core.NodeId(next.Id)));
+        Assert.Equal(Cluster.Cluster.Get(next.System).SelfAddress, next.Consensus.Peers.Find(new NodeId(next.Id)));
     }
 
     [Fact]
@@ -84,6 +88,27 @@ public sealed class SqliteSeatSpec : SeatSpec
         Assert.Equal("first", await last.DecideAsync("second"));
         await Task.WhenAll(StartAsync(WithKey), StartAsync(WithKey));
         await last.UntilVotersAsync(3);
+    }
+
+    [Fact]
+    public async Task A_borrowed_role_whose_journal_hangs_should_still_hear_its_own_node_and_keep_sessions_alive()
+    {
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var (consensus, nobody, core) = (replica.Consensus, Actor.ActorRefs.Nobody, new HangingCore(replica.Consensus.Settings.MaxBacklog));
+        var (self, other) = (RoleAddress.Proposer(new("borrowed")), RoleAddress.Proposer(new(replica.Id)));
+        var journal = new BorrowedJournal((Actor.ExtendedActorSystem)replica.System, replica.Keeper, NoLogger.Instance, post: _ => { });
+        var role = new BorrowedRole(self with { Role = Role.RegisterLearner }, core, consensus, journal,
+            new Router(self.Node, consensus.Peers, replica.Keeper.Hold), nobody, post: _ => { });
+        role.Recover();
+        role.Start(() => { });
+        var (local, question) = (new Core.Replica.LearnerStarted(), new Core.MultiPaxos.GetAcceptedBallot(Ballot.Zero, 1));
+
+        role.Receive(new Packet(self, local).Local(), nobody);
+        role.Receive(new Packet(other, new Core.Election.Heartbeat()).Local(), nobody);
+        role.Receive(new Packet(other, question).Local(), nobody);
+
+        Assert.Equal([local, question], core.Received);
     }
 
     [Fact]
@@ -347,4 +372,29 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     private string ConnectionTo(string name) => $"Data Source={Folder}/{name}.db";
+
+    /// <summary>Has so many messages wait for one write.</summary>
+    private sealed class HangingCore(int waiting) : IRole
+    {
+        public List<IMessage> Received { get; } = [];
+
+        public Pace Pace => Pace.Idle;
+
+        public void Recover(IEvent stored)
+        {
+        }
+
+        public void Start(TimeSpan now, Effects effects)
+        {
+            effects.Persist(new Admitted());
+            for (var i = 0; i < waiting; i++)
+                effects.SendWhenDurable(default, new Core.Election.Heartbeat());
+        }
+
+        public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => Received.Add(message);
+
+        public void Tick(TimeSpan now, Effects effects)
+        {
+        }
+    }
 }

@@ -19,8 +19,6 @@ namespace Akka.Consensus.Actors.Seats;
 [SuppressMessage("Design", "CA1001", Justification = "Other threads may post after the end. The queue has no handle.")]
 internal sealed class BorrowedNode : ISeatUser
 {
-    private const int MaxQueued = 4096;
-
     private readonly ExtendedActorSystem _system;
     private readonly Consensus _consensus;
     private readonly KeeperThread _keeper;
@@ -115,7 +113,10 @@ internal sealed class BorrowedNode : ISeatUser
         BorrowedRole Host(Role role, IRole core)
         {
             var inlet = _consensus.Peers.Routes.At(_system.Provider.DefaultAddress, role);
-            var host = new BorrowedRole(new RoleAddress(role, Id.Value), core, _consensus, journal, _router, inlet, _work.Add);
+            var host = new BorrowedRole(new RoleAddress(role, Id.Value), core, _consensus, journal, _router, inlet, _work.Add)
+            {
+                CountQueued = () => _work.Count,
+            };
             _router.Add(role, new Mailbox(_system.Provider, host, _work));
             return host;
         }
@@ -141,7 +142,7 @@ internal sealed class BorrowedNode : ISeatUser
             _log.Warning("The borrowed seat {0} is released after a failure, and borrowed again if necessary. {1}", seat, failure.Message);
     }
 
-    /// <summary>Takes the messages for one role. The cores tolerate the loss of any.</summary>
+    /// <summary>Takes the messages for one role. Its <see cref="Backlog"/> decides which of them may be dropped.</summary>
     private sealed class Mailbox(IActorRefProvider provider, BorrowedRole role, BlockingCollection<Action> work) : MinimalActorRef
     {
         public override ActorPath Path { get; } = provider.TempPath();
@@ -150,7 +151,7 @@ internal sealed class BorrowedNode : ISeatUser
 
         protected override void TellInternal(object message, IActorRef sender)
         {
-            if (message is Packet packet && work.Count < MaxQueued)
+            if (message is Packet packet)
                 work.Add(() => role.Receive(packet, sender));
         }
     }

@@ -12,9 +12,6 @@ namespace Akka.Consensus.Actors.Seats;
 /// </summary>
 internal sealed class BorrowedRole
 {
-    // While the database is away, the role takes no further message beyond this many waiting effects.
-    private const int MaxPending = 1024;
-
     private readonly RoleAddress _self;
     private readonly IRole _core;
     private readonly string _persistenceId;
@@ -23,9 +20,9 @@ internal sealed class BorrowedRole
     private readonly IActorRef _inlet;
     private readonly Action<Action> _post;
     private readonly Effects _effects = new();
+    private readonly Backlog _backlog;
     private readonly WriteOrder<Effect> _writes;
     private readonly HashSet<IMessage> _reminders = [];
-    private int _pending;
 
     /// <param name="self">The role.</param>
     /// <param name="core">Its core.</param>
@@ -39,12 +36,16 @@ internal sealed class BorrowedRole
     {
         (_self, _core, _journal, _router, _inlet, _post) = (self, core, journal, router, inlet, post);
         _persistenceId = RoleActor.PersistenceOf(consensus.Settings.Group, self.Role).Id;
+        _backlog = new Backlog(self.Node, consensus.Settings.MaxBacklog, () => CountQueued());
         _writes = new WriteOrder<Effect>(effect =>
         {
-            _pending--;
+            _backlog.Done(effect.Message!);
             Send(effect);
         });
     }
+
+    /// <summary>Returns how many actions wait for the node's thread.</summary>
+    public Func<int> CountQueued { private get; init; } = () => 0;
 
     public void Recover() => _journal.Replay(_persistenceId, _core, hasSnapshot: _self.Role == Role.Learner);
 
@@ -58,7 +59,7 @@ internal sealed class BorrowedRole
 
     public void Receive(Packet packet, IActorRef sender)
     {
-        if (_pending >= MaxPending || !_router.Authorizes(packet, sender, _self))
+        if (!_router.Authorizes(packet, sender, _self) || _backlog.ShouldDrop(packet, isRecovering: false))
             return;
         _router.Learn(packet, sender);
         _core.Receive(Clock.Now, packet.From, packet.Message, _effects);
@@ -71,7 +72,7 @@ internal sealed class BorrowedRole
         var reminders = _reminders.ToList();
         _reminders.Clear();
         reminders.ForEach(Notify);
-        if (_pending < MaxPending && _core.Pace != Pace.Idle)
+        if (!_backlog.IsJournalBehind && _core.Pace != Pace.Idle)
             _core.Tick(Clock.Now, _effects);
         Execute();
     }
@@ -94,7 +95,7 @@ internal sealed class BorrowedRole
         switch (effect)
         {
             case { Kind: EffectKind.Persist, Event: { } change }:
-                _pending++;
+                _backlog.Defer();
                 _writes.Begin();
                 _journal.Append(_persistenceId, change, Written);
                 break;
@@ -111,8 +112,8 @@ internal sealed class BorrowedRole
                 Send(effect);
                 break;
             case { Kind: EffectKind.SendWhenDurable }:
-                _pending++;
-                _writes.Run(effect);
+                if (_backlog.TryDefer(effect.Message!))
+                    _writes.Run(effect);
                 break;
             default:
                 throw new InvariantException($"the {_self.Role} has no application, so it cannot {effect.Kind}");
@@ -121,7 +122,7 @@ internal sealed class BorrowedRole
 
     private void Written()
     {
-        _pending--;
+        _backlog.Done();
         _writes.Written();
     }
 
