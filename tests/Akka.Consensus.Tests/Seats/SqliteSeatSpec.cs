@@ -90,6 +90,25 @@ public sealed class SqliteSeatSpec : SeatSpec
         await last.UntilVotersAsync(3);
     }
 
+    [Theory]
+    [InlineData("message = randomblob(40)")]
+    [InlineData("identifier = 987654")]
+    public async Task The_last_of_three_voters_should_borrow_the_other_seat_if_the_first_is_damaged(string damage)
+    {
+        var all = await Task.WhenAll(StartAsync(), StartAsync(), StartAsync());
+        await Task.WhenAll(all.Select(replica => replica.UntilVotersAsync(3)));
+        all = [.. all.OrderByDescending(replica => replica.Id, StringComparer.Ordinal)];
+        var (token, last) = (await all[0].TokenAsync(), all[0]);
+
+        Array.ForEach(all[1..], replica => replica.Keeper.Lose(new JournalException("The test ends this hold.")));
+        Execute($"UPDATE journal SET {damage} WHERE {OfAcceptor} AND sequence_number = 2");
+        await Task.WhenAll(all[1..].Select(replica => replica.DisposeAsync().AsTask()));
+
+        await last.UntilVotersAsync(1);
+        Assert.True(await last.TokenAsync() > token);
+        Assert.Contains(last.Log, line => line.Contains("The borrowed seat seat-0 cannot vote", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_borrowed_role_whose_journal_hangs_should_still_hear_its_own_node_and_keep_sessions_alive()
     {

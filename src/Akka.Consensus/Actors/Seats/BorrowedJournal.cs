@@ -46,16 +46,15 @@ internal sealed class BorrowedJournal
     {
         if (hasSnapshot && Await(_snapshots.Thread, () => _snapshots.Load(persistenceId, _log)) is { } snapshot)
             core.Recover(snapshot);
-        var chain = _chains[persistenceId] = new RowChain(_store.Name, persistenceId, _serializer);
-        while (Await(_table.Thread, () => _table.Read(persistenceId, chain.Count + 1, long.MaxValue, PageSize)) is [_, ..] page)
+        try
         {
-            foreach (var stored in page.Select(row => chain.Read(row.Payload, row.SequenceNr)).OfType<IEvent>())
-                core.Recover(stored);
+            ReplayEvents(persistenceId, core);
         }
-
-        chain.Complete();
-        if (Await(_table.Thread, () => _table.Highest(persistenceId)) is var highest && highest > chain.Count)
-            throw JournalFailures.Damaged(_store.Name, $"row {highest} of '{persistenceId}' exists, but cannot be read");
+        catch (IOException failure) when (JournalFailures.FindDamage(failure, _store.IsDamage) is { } damage and not JournalException)
+        {
+            throw JournalFailures.Damaged(_store.Name,
+                $"'{persistenceId}' cannot be read ({damage.Message.TrimEnd('.')})".ReplaceLineEndings(" "), damage);
+        }
     }
 
     /// <summary>Writes an event after all earlier ones. A failure is thrown on the node's thread.</summary>
@@ -80,6 +79,20 @@ internal sealed class BorrowedJournal
     }
 
     private static T Await<T>(StoreThread thread, Func<T> work) => thread.RunAsync(work).GetAwaiter().GetResult();
+
+    private void ReplayEvents(string persistenceId, IRole core)
+    {
+        var chain = _chains[persistenceId] = new RowChain(_store.Name, persistenceId, _serializer);
+        while (Await(_table.Thread, () => _table.Read(persistenceId, chain.Count + 1, long.MaxValue, PageSize)) is [_, ..] page)
+        {
+            foreach (var stored in page.Select(row => chain.Read(row.Payload, row.SequenceNr)).OfType<IEvent>())
+                core.Recover(stored);
+        }
+
+        chain.Complete();
+        if (Await(_table.Thread, () => _table.Highest(persistenceId)) is var highest && highest > chain.Count)
+            throw JournalFailures.Damaged(_store.Name, $"row {highest} of '{persistenceId}' exists, but cannot be read");
+    }
 
     private void WriteNext()
     {
