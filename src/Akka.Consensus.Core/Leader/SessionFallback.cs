@@ -96,7 +96,8 @@ internal class SessionFallback(GroupSettings settings)
             _confirmedAt = now;
         }
 
-        return confirmed;
+        // A session's id is the index that opened it. One that was opened just before a stop-sign may be unknown here, but has not ended.
+        return confirmed.FindAll(message => message.Session.Value <= applied.Value);
     }
 
     /// <summary>A report names only a ballot and a round. In a second term of that ballot, a late one would confirm a new round.</summary>

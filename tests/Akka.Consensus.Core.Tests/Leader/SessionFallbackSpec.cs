@@ -20,7 +20,7 @@ public sealed class SessionFallbackSpec
         _node.Establish();
         _established = _node.Ballot;
         var session = new SessionView(new SessionId(5), LeaderRoleOfThree.Client, TimeSpan.FromSeconds(10));
-        _node.Receive(RoleAddress.Learner(Members[0]), new Applied(LogIndex.Zero, IsWhole: true, [new WatchedSession(session, default)]));
+        _node.Receive(RoleAddress.Learner(Members[0]), new Applied(new LogIndex(5), IsWhole: true, [new WatchedSession(session, default)]));
     }
 
     private Ballot Later => new(_node.Ballot.Round + 1, Members[1]);
@@ -66,6 +66,15 @@ public sealed class SessionFallbackSpec
 
         Assert.Empty(Report(Members[1], _node.Ballot));
         Assert.Empty(Report(Members[2], new Ballot(1, Members[2], Configuration: 1)));
+    }
+
+    [Fact]
+    public void A_session_that_the_former_leader_has_not_applied_should_not_be_reported_as_ended()
+    {
+        HandOverVote();
+        KeepAlive(session: 6);
+
+        Assert.Empty(Members.SelectMany(member => Report(member, _node.Ballot)));
     }
 
     [Fact]
@@ -135,10 +144,10 @@ public sealed class SessionFallbackSpec
     }
 
     /// <returns>The effects of the tick after the keep-alive.</returns>
-    private List<Effect> KeepAlive(int afterTicks = 20)
+    private List<Effect> KeepAlive(int afterTicks = 20, long session = 5)
     {
         _node.Tick(afterTicks);
-        _node.Receive(RoleAddress.Client(LeaderRoleOfThree.Client), new KeepAlive(LeaderRoleOfThree.Client, new SessionId(5), 1, []));
+        _node.Receive(RoleAddress.Client(LeaderRoleOfThree.Client), new KeepAlive(LeaderRoleOfThree.Client, new SessionId(session), 1, []));
         return _node.Tick();
     }
 
