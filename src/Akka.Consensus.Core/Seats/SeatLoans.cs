@@ -12,6 +12,9 @@ namespace Akka.Consensus.Core.Seats;
 internal class SeatLoans(long process, SeatSettings settings, SeatView view)
 {
     private readonly List<Loan> _loans = [];
+
+    // The row in which each seat was last borrowed. A seat whose node always fails must not hide the others.
+    private readonly Dictionary<int, long> _takenIn = [];
     private TimeSpan? _lackingSince;
     private long _lastTakenIn;
 
@@ -26,6 +29,7 @@ internal class SeatLoans(long process, SeatSettings settings, SeatView view)
         {
             lost.Phase = LoanPhase.Over;
             _loans.Remove(lost);
+            _takenIn[lost.Seat.Index] = lost.Seat.TakenIn;
         }
 
         _loans.AddRange(borrowed.FindAll(seat => seat.TakenIn > _lastTakenIn).Select(seat => new Loan(NewHolder(seat))));
@@ -107,7 +111,8 @@ internal class SeatLoans(long process, SeatSettings settings, SeatView view)
     {
         var idle = table.Seats.Where(seat => voters.Contains(seat.Id) && !Runs(seat)).Except(planned).ToList();
         var missing = idle.Count - ((voters.Length - 1) / 2);
-        var free = idle.Where(MayBorrow).OrderByDescending(seat => table.Former.Contains(seat.Id)).Take(missing).ToList();
+        var free = idle.Where(MayBorrow).OrderBy(seat => (_takenIn.GetValueOrDefault(seat.Index), !table.Former.Contains(seat.Id)))
+            .Take(missing).ToList();
         return free.Count == missing ? free : [];
     }
 

@@ -65,6 +65,19 @@ public sealed class SeatHolderSpec
     }
 
     [Fact]
+    public void A_holder_should_borrow_another_seat_after_the_node_of_one_has_failed()
+    {
+        LackQuorumOfFive(isDamaged: false);
+        Poll(Settings.Patience);
+        var failed = _holder.Loans.Current[0];
+
+        Execute(failed.Holder.Release(default, new Outcome()));
+        Poll(Settings.Patience);
+
+        Assert.Equal([true, true], _holder.Loans.Current.Select(loan => loan.Seat.Id != failed.Seat.Id));
+    }
+
+    [Fact]
     public void A_holder_should_borrow_nothing_if_too_few_seats_are_intact()
     {
         LackQuorumOfFive(isDamaged: true);
