@@ -16,7 +16,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
     private static readonly string[] Plugins =
     [
         "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "SqlJournalTable", "PluginEvents", "PluginThread",
-        "JournalLog", "StopOrder", "SeatRows",
+        "JournalLog", "StopOrder", "SeatRows", "BorrowedJournal",
     ];
 
     [Fact]

@@ -27,6 +27,7 @@ internal sealed class BorrowedNode : ISeatUser
     private readonly GroupIdentity _identity;
     private readonly Router _router;
     private readonly BlockingCollection<Action> _work = [];
+    private readonly List<IActorRef> _mailboxes = [];
 
     /// <summary>Starts the node as soon as its journal may be read.</summary>
     public BorrowedNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper, Loan loan)
@@ -72,6 +73,7 @@ internal sealed class BorrowedNode : ISeatUser
         finally
         {
             _consensus.Peers.Borrowed.Remove(Id, _router);
+            _mailboxes.ForEach(mailbox => mailbox.Tell(PoisonPill.Instance));
             journal?.Close();
             _keeper.Release();
         }
@@ -117,7 +119,7 @@ internal sealed class BorrowedNode : ISeatUser
             {
                 CountQueued = () => _work.Count,
             };
-            _router.Add(role, new Mailbox(_system.Provider, host, _work));
+            _router.Add(role, StartMailbox(host));
             return host;
         }
 
@@ -128,6 +130,13 @@ internal sealed class BorrowedNode : ISeatUser
             _identity.Membership = acceptor.Membership;
             _keeper.WakeUp();
         }
+    }
+
+    private IActorRef StartMailbox(BorrowedRole role)
+    {
+        var props = Props.Create(() => new Mailbox(role, _work)).WithDeploy(Deploy.Local).WithDispatcher("akka.consensus.dispatcher");
+        _mailboxes.Add(_system.SystemActorOf(props, $"consensus-borrowed-{Guid.NewGuid():N}"));
+        return _mailboxes[^1];
     }
 
     private bool IsOver(Func<bool> handOver) =>
@@ -143,16 +152,12 @@ internal sealed class BorrowedNode : ISeatUser
     }
 
     /// <summary>Takes the messages for one role. Its <see cref="Backlog"/> decides which of them may be dropped.</summary>
-    private sealed class Mailbox(IActorRefProvider provider, BorrowedRole role, BlockingCollection<Action> work) : MinimalActorRef
+    private sealed class Mailbox : ReceiveActor
     {
-        public override ActorPath Path { get; } = provider.TempPath();
-
-        public override IActorRefProvider Provider => provider;
-
-        protected override void TellInternal(object message, IActorRef sender)
+        public Mailbox(BorrowedRole role, BlockingCollection<Action> work) => Receive<Packet>(packet =>
         {
-            if (message is Packet packet)
-                work.Add(() => role.Receive(packet, sender));
-        }
+            var sender = Sender;
+            work.Add(() => role.Receive(packet, sender));
+        });
     }
 }
