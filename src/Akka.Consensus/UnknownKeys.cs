@@ -44,14 +44,22 @@ internal static class UnknownKeys
     private static string[] Below(string section, string keys) =>
         [.. keys.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(key => $"{section}.{key}")];
 
-    /// <summary>Suggests the known key with the longest common prefix, since most mistakes are at the end of a key.</summary>
-    private static string Suggestion(string key, IEnumerable<string> known)
+    /// <summary>
+    /// Suggests the keys of the same name in other sections. Otherwise it suggests the key with the longest common prefix, since most
+    /// mistakes are at the end of a key.
+    /// </summary>
+    private static string Suggestion(string key, IReadOnlyCollection<string> known)
     {
+        var namesakes = known.Where(k => NameOf(k) == NameOf(key)).Order(StringComparer.Ordinal).ToList();
+        if (namesakes.Count > 0)
+            return $"Did you mean {string.Join(" or ", namesakes.Select(k => $"akka.consensus.{k}"))}?";
         var nearest = known.Order(StringComparer.Ordinal).MaxBy(k => Alike(key, k))!;
         return Alike(key, nearest) > key.LastIndexOf('.') + 1
             ? $"Did you mean akka.consensus.{nearest}?"
             : "The library's reference.conf lists all settings.";
     }
+
+    private static string NameOf(string key) => key[(key.LastIndexOf('.') + 1)..];
 
     private static int Alike(string left, string right) => left.Zip(right).TakeWhile(pair => pair.Item1 == pair.Item2).Count();
 
