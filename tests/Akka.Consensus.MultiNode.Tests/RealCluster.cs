@@ -118,12 +118,10 @@ public sealed class RealCluster : IAsyncDisposable
     /// <remarks>
     /// Without <c>--wait</c> and <c>--ttl</c>, both are long, so that the load of the machine does not matter.
     /// </remarks>
-    public Task<Ended> RunAsync(params string[] arguments) => Tool.EndAsync(Start(arguments));
+    public Task<Ended> RunAsync(params string[] arguments) => Tool.RunAsync(WithPatience(arguments), Folder, Contacts, TimeoutOf(arguments));
 
     /// <summary>Starts the tool against this cluster.</summary>
-    /// <remarks>The answer timeout is long too, except for commands whose tests expect no answer.</remarks>
-    public Process Start(params string[] arguments) =>
-        Tool.Start(WithPatience(arguments), Folder, Contacts, timeout: arguments is ["health", ..] ? "" : "2m");
+    public Process Start(params string[] arguments) => Tool.Start(WithPatience(arguments), Folder, Contacts, TimeoutOf(arguments));
 
     /// <summary>Starts a member in this process, and waits until it is up. The caller must terminate it.</summary>
     public async Task<Actor.ActorSystem> JoinAsync(Config further)
@@ -374,6 +372,9 @@ public sealed class RealCluster : IAsyncDisposable
     private int IndexOf(string node) => Nodes.ToList().IndexOf(node);
 
     // A stall of the machine must not cost a holder its lock, unless the test is about that.
+    /// <summary>The answer timeout is long, except for the command whose tests expect no answer.</summary>
+    private static string TimeoutOf(string[] arguments) => arguments is ["health", ..] ? "" : "2m";
+
     private static string[] WithPatience(string[] arguments)
     {
         if (arguments is not ["lock", var name, ..] || !arguments.Contains("--"))

@@ -45,9 +45,12 @@ public static class Tool
         return Process.Start(start)!;
     }
 
-    /// <summary>Runs the tool to completion.</summary>
-    public static async Task<Ended> RunAsync(IEnumerable<string> arguments, string? folder = null, string? contacts = null,
-        string timeout = "") => await EndAsync(Start(arguments, folder, contacts, timeout));
+    /// <summary>Runs the tool to completion: in this process, if the command only sends requests.</summary>
+    /// <remarks>A test of signals, or of all that the process prints, calls <c>Start</c> instead.</remarks>
+    public static Task<Ended> RunAsync(string[] arguments, string? folder = null, string? contacts = null, string timeout = "") =>
+        InProcessTool.CanRun(arguments)
+            ? InProcessTool.RunAsync(arguments, contacts, timeout)
+            : EndAsync(Start(arguments, folder, contacts, timeout));
 
     /// <summary>Runs a command that starts its own cluster, and may take minutes.</summary>
     public static Task<Ended> RunLongAsync(IEnumerable<string> arguments) => EndAsync(Start(arguments), LongWork);

@@ -75,7 +75,7 @@ internal sealed class AccessOptions
 
     private static IReadOnlyList<Address> Contacts(string[]? given, string scheme)
     {
-        var texts = (given is { Length: > 0 } ? string.Join(',', given) : Environment.GetEnvironmentVariable(Variable))
+        var texts = (given is { Length: > 0 } ? string.Join(',', given) : Terminal.Variable(Variable))
             ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (given is { Length: > 0 } && texts is [])
             throw new CliException("--contact is empty. Give an address such as 127.0.0.1:4053.", ExitCodes.Usage);

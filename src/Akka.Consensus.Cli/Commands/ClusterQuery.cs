@@ -8,7 +8,7 @@ internal static class ClusterQuery
     public const string TimeoutVariable = "AKKA_CONSENSUS_TIMEOUT";
 
     /// <summary>How long a command waits for an answer.</summary>
-    public static TimeSpan Patience => Environment.GetEnvironmentVariable(TimeoutVariable) switch
+    public static TimeSpan Patience => Terminal.Variable(TimeoutVariable) switch
     {
         null or "" => TimeSpan.FromSeconds(5),
         var text when Duration.TryParse(text, out var given) && given.Length.TotalSeconds is >= 1 and <= 3600 => given.Length,

@@ -4,12 +4,24 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary>Standard output, standard error and standard input.</summary>
+/// <summary>Standard output, standard error and standard input, and the variables that choose a command's cluster.</summary>
 internal static class Terminal
 {
-    public static LineWriter Out { get; } = new(Console.Out);
+    private static readonly LineWriter StandardOut = new(Console.Out);
+    private static readonly LineWriter StandardError = new(Console.Error);
+    private static readonly AsyncLocal<Replacement?> Replaced = new();
 
-    public static LineWriter Error { get; } = new(Console.Error);
+    public static LineWriter Out => Replaced.Value?.Out ?? StandardOut;
+
+    public static LineWriter Error => Replaced.Value?.Error ?? StandardError;
+
+    /// <summary>An environment variable; null if it is not set.</summary>
+    public static string? Variable(string name) =>
+        Replaced.Value is { } replaced ? replaced.Variables.GetValueOrDefault(name) : Environment.GetEnvironmentVariable(name);
+
+    /// <summary>Gives the calling asynchronous flow its own lines and variables, so that several commands can share a process.</summary>
+    public static void Replace(TextWriter output, TextWriter error, IReadOnlyDictionary<string, string?> variables) =>
+        Replaced.Value = new Replacement(new LineWriter(output), new LineWriter(error), variables);
 
     /// <summary>The next line of standard input; null at its end.</summary>
     public static string? ReadLine() => Console.ReadLine();
@@ -32,4 +44,6 @@ internal static class Terminal
 
     /// <summary>Whether the output goes to a file or a pipe.</summary>
     public static bool IsRedirected => Console.IsOutputRedirected;
+
+    private sealed record Replacement(LineWriter Out, LineWriter Error, IReadOnlyDictionary<string, string?> Variables);
 }

@@ -30,9 +30,9 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         foreach (var arguments in cases.SelectMany(c => c))
         {
             // A call to an unknown map is repeated until its timeout, because a new leader may be about to install the map.
-            AssertHarmless(arguments, await (arguments is ["map", _, Hostile, ..]
-                ? Tool.RunAsync(arguments, contacts: _cluster.Contacts, timeout: "3s")
-                : _cluster.RunAsync(arguments)));
+            AssertHarmless(arguments, await Tool.EndAsync(arguments is ["map", _, Hostile, ..]
+                ? Tool.Start(arguments, contacts: _cluster.Contacts, timeout: "3s")
+                : _cluster.Start(arguments)));
         }
     }
 

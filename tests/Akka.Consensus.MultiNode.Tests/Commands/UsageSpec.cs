@@ -43,7 +43,7 @@ public sealed class UsageSpec
     [InlineData("locks", "")]
     public async Task Wrong_usage_should_be_64(params string[] arguments)
     {
-        var ended = await Tool.RunAsync(arguments, contacts: "akka.tcp://consensus@127.0.0.1:1");
+        var ended = await Tool.EndAsync(Tool.Start(arguments, contacts: "akka.tcp://consensus@127.0.0.1:1"));
 
         Assert.True(ended.ExitCode == 64, ended.ToString());
         Assert.Single(ended.Error.Trim().Split('\n'));
