@@ -54,6 +54,13 @@ var locks = new Command("locks", "Measure only the main rows of embedded voters,
 locks.SetAction((parsed, stop) => PeerComparison.RunLocksAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 peers.Add(locks);
 
+var baseline = new Option<FileInfo>("--baseline") { Description = "The executable of this program from another commit, to compare with." }
+    .AcceptExistingOnly();
+var oneClient = new Command("one-client", "Measure only one client, cold and warm, beside etcd.") { seconds, rounds, baseline };
+oneClient.SetAction((parsed, stop) =>
+    PeerComparison.RunOneClientAsync(parsed.GetValue(baseline)?.FullName, parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+peers.Add(oneClient);
+
 var basePort = new Option<int?>("--base-port") { Description = "The first port of the members. By default, free ports are chosen." };
 var watches = new Command("watches", "Measure only how soon a watch reports a write, beside etcd.") { seconds, rounds, basePort };
 watches.SetAction((parsed, stop) =>

@@ -17,6 +17,9 @@ internal abstract class Applications(params string[] kind) : LockService
     /// <summary>The port of the first member. Those of the other members follow, and then those of the web servers.</summary>
     protected int Port { get; } = FreePorts.Take(2 * Indexes.Length);
 
+    /// <summary>The build of this program that the applications run.</summary>
+    public string Executable { get; init; } = Environment.ProcessPath!;
+
     public override int WarmUp => 2;
 
     /// <summary>
@@ -47,7 +50,7 @@ internal abstract class Applications(params string[] kind) : LockService
     }
 
     protected override IEnumerable<string[]> Configure() =>
-        Indexes.Select(string[] (i) => [Environment.ProcessPath!, .. kind, $"{i}", $"{Port}", $"{Folder}/{i}"]);
+        Indexes.Select(string[] (i) => [Executable, .. kind, $"{i}", $"{Port}", $"{Folder}/{i}"]);
 
     protected override async Task<int?> FindLeaderAsync(CancellationToken stop)
     {

@@ -9,13 +9,14 @@ internal static class PeerComparison
 {
     private const string Default = "embedded";
     private const string Threads = "embedded, our transport";
+    private const string Baseline = "embedded, baseline";
     private const string Node = "node";
     private const int Members = 3;
     private const int IdleSeconds = 10;
     private const int ShellRuns = 5;
     private const int StopSignal = 19;
 
-    private static readonly string[] Ours = [Default, Threads, Node];
+    private static readonly string[] Ours = [Default, Threads, Baseline, Node];
 
     private delegate Task Measure(LockService service, int seconds, Action<string, double> report, CancellationToken stop);
 
@@ -69,6 +70,37 @@ internal static class PeerComparison
 
         Print(figures);
         PrintFloors(floors);
+    }
+
+    /// <summary>Measures only one client, cold and warm.</summary>
+    /// <param name="baseline">The executable of another build of this program, or null.</param>
+    /// <param name="rounds">How often each system is started.</param>
+    /// <param name="seconds">How long the warm client is measured.</param>
+    /// <param name="stop">Ends the benchmark.</param>
+    public static async Task RunOneClientAsync(string? baseline, int rounds, int seconds, CancellationToken stop)
+    {
+        List<(string Name, Func<LockService> Create)> systems = [(Default, () => new Embedded(Embedded.WithDefaults))];
+        if (baseline is not null)
+            systems.Add((Baseline, () => new Embedded(Embedded.WithDefaults) { Executable = baseline }));
+        systems.Add((Threads, () => new Embedded(Embedded.WithThreads)));
+        if (Etcd.IsInstalled)
+            systems.Add(("etcd", () => new Etcd()));
+        else
+            ReportMissing("etcd", Etcd.Packages);
+        var figures = new List<Figure>();
+        for (var round = 1; round <= rounds; round++)
+        {
+            foreach (var (system, create) in systems)
+            {
+                using var service = create();
+                await SingleClient.MeasureAsync(service, seconds, (name, value) => Record(figures, new(round, system, name, value)), stop);
+            }
+
+            // Otherwise a system would always run after the same one, and meet what that has left on the disk.
+            systems.Reverse();
+        }
+
+        Print(figures);
     }
 
     /// <summary>Measures only the rows for watches.</summary>

@@ -22,6 +22,7 @@ internal static class CrashScenarios
     public static IEnumerable<Scenario> All => new Scenario[]
     {
         new("failover", Five, (run, _) => MeasureAllAsync(run)),
+        new("start", new Layout { Backlog = 0 }, (run, _) => RestartAllAsync(run)),
         new("seats-failover", Five with { Learners = 0, Seats = 5 }, (run, _) => CrashAsync(run, Crash.Witnessed)),
         Repeated("witness", Five, run => CrashAsync(run, Crash.Witnessed)),
         Repeated("witness-15-members", Five with { Clients = 10 }, run => CrashAsync(run, Crash.Witnessed)),
