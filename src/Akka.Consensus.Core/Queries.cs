@@ -98,8 +98,8 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
     /// <summary>Stuck transactions and problems of participants, on any member of the cluster. Only the shell can tell.</summary>
     public IReadOnlyList<string> TransactionProblems { get; init; } = [];
 
-    /// <summary>The report that the seats' database has lost rows; null for none. Only the shell can tell.</summary>
-    public string? DatabaseLoss { get; init; }
+    /// <summary>That the seats' database is unavailable, or has lost rows; null for neither. Only the shell can tell.</summary>
+    public string? DatabaseProblem { get; init; }
 
     /// <summary>The name of the group; empty from a release that does not report it. Only the shell can tell.</summary>
     public string Group { get; init; } = "";

@@ -21,7 +21,7 @@ internal static class Diagnosis
                 : "If this persists for more than a few seconds, see the nodes' logs.";
             return new GroupSummary(IsHealthy: false,
                 $"The group has no quorum. No lock is granted until {voters / 2 + 1} of the {voters} voters are available.",
-                [.. SecondGroup.Problems(status.ForeignMembers), .. status.DatabaseLoss, remedy], status, contention)
+                [.. SecondGroup.Problems(status.ForeignMembers), .. status.DatabaseProblem, remedy], status, contention)
             {
                 LacksQuorum = true,
             };
@@ -31,7 +31,7 @@ internal static class Diagnosis
         List<string> problems =
         [
             .. SecondGroup.Problems(status.ForeignMembers),
-            .. status.DatabaseLoss,
+            .. status.DatabaseProblem,
             .. sick.Select(m => m.Reachable
                 ? $"{m.Id} is not healthy. {HealthReading.Fault(m.Health)}"
                 : $"{m.Id} is unreachable. {remedies.UnreachableVoter}"),

@@ -129,8 +129,8 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
     /// <summary>Stuck transactions and problems of participants, on any member of the cluster.</summary>
     internal IReadOnlyList<string> TransactionProblems { get; init; } = [];
 
-    /// <summary>The report that the seats' database has lost rows; empty for none.</summary>
-    internal IReadOnlyList<string> DatabaseLoss { get; init; } = [];
+    /// <summary>That the seats' database is unavailable, or has lost rows; empty for neither.</summary>
+    internal IReadOnlyList<string> DatabaseProblem { get; init; } = [];
 
     /// <summary>How many more voters may fail while a majority stays healthy. 0 if no leader is known.</summary>
     public int ToleratedFailures => HealthMonitor.ToleratedFailures([.. Members.Select(m => m.Health)]);

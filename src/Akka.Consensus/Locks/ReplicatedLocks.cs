@@ -197,7 +197,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
             Level = status.Level,
             ForeignMembers = status.ForeignMembers,
             TransactionProblems = status.TransactionProblems,
-            DatabaseLoss = status.DatabaseLoss is { } loss ? [Security.Printable.Text(loss)] : [],
+            DatabaseProblem = status.DatabaseProblem is { } loss ? [Security.Printable.Text(loss)] : [],
             StateMachines = [.. status.Machines.OrderBy(r => r.Name, StringComparer.Ordinal).ThenBy(r => r.Node).Select(StatusMapping.Of)],
         };
     }

@@ -67,7 +67,7 @@ internal static class AnswerMapping
                     Group = status.Group,
                     ForeignMembers = { status.ForeignMembers },
                     TransactionProblems = { status.TransactionProblems },
-                    DatabaseLoss = status.DatabaseLoss ?? "",
+                    DatabaseProblem = status.DatabaseProblem ?? "",
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
                 if (status.Health is { } health)
@@ -120,7 +120,7 @@ internal static class AnswerMapping
             CannotSnapshot = from.StatusAnswer.CannotSnapshot,
             ForeignMembers = [.. from.StatusAnswer.ForeignMembers],
             TransactionProblems = [.. from.StatusAnswer.TransactionProblems],
-            DatabaseLoss = from.StatusAnswer.DatabaseLoss is [_, ..] loss ? loss : null,
+            DatabaseProblem = from.StatusAnswer.DatabaseProblem is [_, ..] loss ? loss : null,
             Group = from.StatusAnswer.Group,
         },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,

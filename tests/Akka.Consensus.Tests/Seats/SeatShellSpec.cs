@@ -5,6 +5,7 @@ using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;
@@ -104,6 +105,22 @@ public sealed class SeatShellSpec : TestBed
         await UntilAsync(MaySend);
 
         bool MaySend() => !routes.At(other, Role.Proposer).IsNobody();
+    }
+
+    [Fact]
+    public async Task The_status_of_an_idle_group_should_be_unhealthy_while_the_database_is_away()
+    {
+        var replica = await StartAsync();
+        await UntilIdleAsync(replica);
+
+        _faults.IsAway = true;
+
+        await UntilAsync(async () => (await ProblemsAsync()).Any(p => p.Contains("cannot use the database", StringComparison.Ordinal)));
+        _faults.IsAway = false;
+        await UntilAsync(async () => (await ProblemsAsync()).Count == 0);
+
+        async Task<IReadOnlyList<string>> ProblemsAsync() =>
+            Diagnosis.Of(await replica.Locks.GetStatusAsync(Patience), hasQuorum: true, contention: null).Problems;
     }
 
     [Fact]

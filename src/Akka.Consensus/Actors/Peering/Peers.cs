@@ -57,8 +57,8 @@ internal sealed class Peers
 
     public ReportedProblems TransactionProblems { get; } = new();
 
-    /// <inheritdoc cref="Core.StatusAnswer.DatabaseLoss"/>
-    public string? DatabaseLoss { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    /// <inheritdoc cref="Core.StatusAnswer.DatabaseProblem"/>
+    public string? DatabaseProblem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The nodes that were last seen in the Akka cluster as Leaving or Exiting.</summary>
     public ConcurrentDictionary<NodeId, Cluster.MemberStatus> Departures { get; } = new();

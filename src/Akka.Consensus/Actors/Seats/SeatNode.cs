@@ -18,6 +18,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
     private readonly ILoggingAdapter _log = system.ConsensusLog("seat");
     private readonly Episode _failure = new();
     private NodeAddress[] _found = [];
+    private string? _loss;
     private TimeSpan? _progressAt;
 
     public NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
@@ -55,6 +56,11 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
             _log.Info("The database can be used again.");
         }
 
+        // An idle group writes nothing, so its voters would look healthy until their holds end.
+        Peers.DatabaseProblem = _failure.IsReported
+            ? $"{consensus.Settings.NodeId} cannot use the database. If the other voters cannot either, no lock is granted. See its log."
+            : _loss;
+
         if (wait is null)
         {
             _progressAt = null;
@@ -74,9 +80,9 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
 
     private void ReportLoss(string? loss)
     {
-        if (loss is not null && loss != Peers.DatabaseLoss)
+        if (loss is not null && loss != _loss)
             _log.Error("{0}", loss);
-        Peers.DatabaseLoss = loss;
+        _loss = loss;
     }
 
     /// <summary>Two applications would share their voters, but could never form one Akka cluster. The later one stops.</summary>
