@@ -68,13 +68,15 @@ join_steps() {
   background=()
 }
 
-# Nothing else can run without it. The build needs none of the missing packages, so they are installed meanwhile.
-build() {
+# Usage: prepare NAME COMMAND... A step without which nothing else can run. The missing packages are installed meanwhile.
+prepare() {
   [ "${#packages[@]}" -eq 0 ] || start_step "the installation" install_packages
-  step "the build" dotnet build -c Release "$@"
+  step "$@"
   join_steps
   ! grep -q '^FAILED' "$results/steps" || finish
 }
+
+build() { prepare "the build" dotnet build -c Release "$@"; }
 
 # Usage: tests ASSEMBLIES COMMAND... Fails if a test fails, if an assembly ends early, or if fewer assemblies have run any test.
 # Each assembly ends with a line such as: Passed!  - Failed: 0, Passed: 56, Skipped: 0, Total: 56, Duration: 1 s - Name.dll (net10.0)
