@@ -64,7 +64,8 @@ public sealed partial class DocsSpec
     [Fact(DisplayName = "A voter with the configuration that the manual shows should start")]
     public async Task A_voter_with_the_configuration_shown_should_start()
     {
-        var shown = Assert.Single(Page("docs/reference/ids.md").Split("```\n"), b => b.StartsWith("akka {", StringComparison.Ordinal));
+        var shown = Assert.Single(Page("docs/reference/other-setups.md").Split("```\n"),
+            b => b.StartsWith("akka {", StringComparison.Ordinal));
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
             akka {
@@ -88,6 +89,10 @@ public sealed partial class DocsSpec
         Assert.InRange(File.ReadAllLines(Path.Combine(Root, "README.md")).Length, 50, 180);
         Assert.Empty(Pages.Except(LinksOf("README.md").Select(link => link.Split('#')[0])));
     }
+
+    [Fact(DisplayName = "The README and the manual should have fewer than 54,000 words")]
+    public void The_manual_should_be_short() => Assert.InRange(
+        Pages.Append("README.md").Sum(page => Page(page).Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Length), 1, 53_999);
 
     [Fact(DisplayName = "A package's README should have no relative link, which is dead on the package's page")]
     public void A_packages_README_should_have_no_relative_link() => Assert.Empty(PackageReadmes.SelectMany(LinksOf));
