@@ -107,16 +107,22 @@ public sealed class SeatShellSpec : TestBed
         bool MaySend() => !routes.At(other, Role.Proposer).IsNobody();
     }
 
-    [Fact]
-    public async Task The_status_of_an_idle_group_should_be_unhealthy_while_the_database_is_away()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_status_of_an_idle_group_should_be_unhealthy_while_the_database_fails_or_hangs(bool hangs)
     {
-        var replica = await StartAsync();
+        var (replica, answer) = (await StartAsync(), new TaskCompletionSource());
         await UntilIdleAsync(replica);
 
-        _faults.IsAway = true;
+        if (hangs)
+            await _faults.DelayAnswerAsync<CheckSeats>(check => check.Update is not null, answer.Task);
+        else
+            _faults.IsAway = true;
 
         await UntilAsync(async () => (await ProblemsAsync()).Any(p => p.Contains("cannot use the database", StringComparison.Ordinal)));
         _faults.IsAway = false;
+        answer.SetResult();
         await UntilAsync(async () => (await ProblemsAsync()).Count == 0);
 
         async Task<IReadOnlyList<string>> ProblemsAsync() =>

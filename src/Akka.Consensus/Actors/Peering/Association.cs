@@ -113,7 +113,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             {
                 return _failure ?? (_hasAnswered ? null
                     : _peer is not null ? $"No voter responds at {_peer}. "
-                        + "That process is a client, is still starting, or belongs to a different group."
+                        + "That process is a client, is still starting, has lost its database, or belongs to a different group."
                     : _stream is not null ? "The peer accepts the connection, but does not respond. It hangs, or is not a node."
                     : "The connection attempt gets no response. The host is down, or a firewall drops the packets.");
             }

@@ -57,8 +57,7 @@ internal sealed class Peers
 
     public ReportedProblems TransactionProblems { get; } = new();
 
-    /// <inheritdoc cref="Core.StatusAnswer.DatabaseProblem"/>
-    public string? DatabaseProblem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public DatabaseStatus Database { get; } = new();
 
     /// <summary>The nodes that were last seen in the Akka cluster as Leaving or Exiting.</summary>
     public ConcurrentDictionary<NodeId, Cluster.MemberStatus> Departures { get; } = new();

@@ -177,6 +177,6 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         Group = peers.Group,
         ForeignMembers = Identity.Foreign.Recent,
         TransactionProblems = peers.TransactionProblems.Recent,
-        DatabaseProblem = peers.DatabaseProblem,
+        DatabaseProblem = peers.Database.FindProblem(self),
     };
 }

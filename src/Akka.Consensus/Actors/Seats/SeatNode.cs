@@ -42,7 +42,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
             _ = new BorrowedNode(system, consensus, borrowed, loan);
         }
 
-        ReportLoss(keeper.RecordedLoss);
+        LogLoss(keeper.RecordedLoss);
         var wasFailing = _failure.IsReported;
         if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))
         {
@@ -56,10 +56,8 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
             _log.Info("The database can be used again.");
         }
 
-        // An idle group writes nothing, so its voters would look healthy until their holds end.
-        Peers.DatabaseProblem = _failure.IsReported
-            ? $"{consensus.Settings.NodeId} cannot use the database. If the other voters cannot either, no lock is granted. See its log."
-            : _loss;
+        if (failure is null)
+            Peers.Database.NoteResponse(_loss);
 
         if (wait is null)
         {
@@ -78,7 +76,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         }
     }
 
-    private void ReportLoss(string? loss)
+    private void LogLoss(string? loss)
     {
         if (loss is not null && loss != _loss)
             _log.Error("{0}", loss);
