@@ -29,8 +29,8 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         Assert.Equal(PathsOf(CommandTree.Build(), "").Append(GuardCommand.Name).Order(), cases.Select(c => c.Key).Append("tail").Order());
         foreach (var arguments in cases.SelectMany(c => c))
         {
-            // A call to an unknown map is repeated until its timeout, because a new leader may be about to install the map.
-            AssertHarmless(arguments, await Tool.EndAsync(arguments is ["map", _, Hostile, ..]
+            // A call for an unknown map or transaction is repeated until its timeout, because the voters may be about to learn of it.
+            AssertHarmless(arguments, await Tool.EndAsync(arguments is ["map" or "transactions", _, Hostile, ..]
                 ? Tool.Start(arguments, contacts: _cluster.Contacts, timeout: "3s")
                 : _cluster.Start(arguments)));
         }
@@ -149,6 +149,8 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("decide", ["decide", Hostile, "--json"]),
         ("transactions", ["transactions", Hostile]),
         ("transactions", ["transactions"]),
+        ("transactions resolve", ["transactions", "resolve", Hostile]),
+        ("transactions resolve", ["transactions", "resolve", Hostile, "--abort"]),
         ("bank-node", ["bank-node", "--id", Hostile, "--data", folder]),
         ("map copies", ["map", "copies", "x", "--contact", Hostile]),
         ("map get", ["map", "get", Hostile, Hostile]),
