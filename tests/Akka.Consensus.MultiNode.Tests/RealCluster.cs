@@ -118,7 +118,8 @@ public sealed class RealCluster : IAsyncDisposable
     /// <remarks>
     /// Without <c>--wait</c> and <c>--ttl</c>, both are long, so that the load of the machine does not matter.
     /// </remarks>
-    public Task<Ended> RunAsync(params string[] arguments) => Tool.RunAsync(WithPatience(arguments), Folder, Contacts, TimeoutOf(arguments));
+    public Task<Ended> RunAsync(params string[] arguments) =>
+        Tool.RunAsync(WithPatience(arguments), Folder, Contacts, TimeoutOf(arguments));
 
     /// <summary>Starts the tool against this cluster.</summary>
     public Process Start(params string[] arguments) => Tool.Start(WithPatience(arguments), Folder, Contacts, TimeoutOf(arguments));
