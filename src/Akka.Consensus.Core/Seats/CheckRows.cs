@@ -15,6 +15,9 @@ internal class CheckRows(IReadOnlyList<RowRange> ranges) : Statement
     /// <summary>Whether the row to update exists. If not, the server accepts writes, but need not have committed anything.</summary>
     public bool HasUpdated { get; set; }
 
+    /// <summary>Whether it has failed because a right, a trigger or another rule of the table forbids the update.</summary>
+    public bool IsDenied { get; set; }
+
     /// <summary>Whether the server is a standby, or its commits wait for one. An operator can cancel that wait at any moment.</summary>
     public bool HasStandby { get; set; }
 }

@@ -11,11 +11,14 @@ internal sealed class PluginJournal(CommitTimes commits, bool showsCancelledComm
 {
     private readonly SortedDictionary<string, long> _counted = new(StringComparer.Ordinal);
 
-    // As of the last direct statement. If a standby is added later, the first slow insert shows that.
-    private bool _mayHaveStandby = true;
+    // As of the last direct statement; null before the first. If a standby is added later, the first slow insert shows that.
+    private bool? _hasStandby;
 
     /// <summary>Which rows are missing; null if none are known to be. That is final.</summary>
     public string? Loss { get; private set; }
+
+    /// <summary>Why the database has denied the update; null if it has not. From then on, each successful insert counts.</summary>
+    public string? Denial { get; private set; }
 
     protected override string? Refusal => Loss;
 
@@ -46,23 +49,32 @@ internal sealed class PluginJournal(CommitTimes commits, bool showsCancelledComm
     protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt)
     {
         var update = Commits.Update(batches[^1].Stream, batches[^1].Last);
-        foreach (var statement in isDurable && !_mayHaveStandby ? [] : Commit([.. batches.Select(RowRange.Of)], update, attempt))
+        foreach (var statement in isDurable && _hasStandby == false ? [] : Commit([.. batches.Select(RowRange.Of)], update, attempt))
             yield return statement;
         foreach (var batch in attempt.HasFailed ? [] : batches)
             _counted[batch.Stream] = batch.Last;
     }
 
-    /// <summary>A commit waits for all earlier ones, so an acknowledged update makes all rows of that server durable.</summary>
+    /// <summary>
+    /// A commit waits for all earlier ones, so an acknowledged update makes all rows of that server durable. A primary without a
+    /// synchronous standby shows only durable rows, so a read is enough there.
+    /// </summary>
     private IEnumerable<Statement> Commit(List<RowRange> written, RowUpdate update, Outcome outcome)
     {
-        if (!showsCancelledCommits)
+        if (!showsCancelledCommits || Denial is not null)
             yield break;
-        var check = new CheckRows(written) { Update = update };
-        yield return check;
-        if (Commits.Fails(check, outcome))
+        var last = new RowRange(update.Stream, update.Number, update.Number);
+        var check = new CheckRows([.. written, last]);
+        if (_hasStandby != true)
+            yield return check;
+        if (_hasStandby == true || check.HasStandby)
+            yield return check = new CheckRows(written) { Update = update };
+        Denial = check.IsDenied ? check.Failure : null;
+        if (Denial is not null || Commits.Fails(check, outcome))
             yield break;
-        _mayHaveStandby = check.HasStandby;
-        if (!check.HasUpdated || !written.TrueForAll(range => range.IsFull))
+        _hasStandby = check.HasStandby;
+        var hasLast = check.Update is null ? last.Highest > 0 : check.HasUpdated;
+        if (!hasLast || !written.TrueForAll(range => range.IsFull))
             outcome.Failure = NotOnThePrimary;
     }
 }

@@ -10,12 +10,13 @@ internal sealed class SoleVoter : IAsyncDisposable
     public SoleVoter(string folder, string settings = "", string id = "node-1", Config? further = null, Setup? setup = null)
     {
         var bootstrap = BootstrapSetup.Create().WithConfig(TestBed.BaseConfig($$"""
-            akka { loglevel = ERROR, cluster.roles = ["consensus", "consensus-node.{{id}}", "consensus-group.default"] }
+            akka.loglevel = {{further?.GetString("akka.loglevel") ?? "ERROR"}}
+            akka { cluster.roles = ["consensus", "consensus-node.{{id}}", "consensus-group.default"] }
             akka.consensus { node-id = {{id}}, members = [{{id}}], data-dir = {{Quoted(folder)}}, restart.max-backoff = 200ms
               client.session-ttl = 10m, {{settings}} }
             """).WithFallback(further ?? Config.Empty));
         System = ActorSystem.Create("consensus", setup is null ? ActorSystemSetup.Create(bootstrap) : bootstrap.And(setup));
-        Restarts = new RestartWatch(System);
+        (Restarts, Log) = (new RestartWatch(System), new RecordedLog(System));
         try
         {
             Consensus = Consensus.Get(System);
@@ -30,6 +31,9 @@ internal sealed class SoleVoter : IAsyncDisposable
     public ActorSystem System { get; }
 
     public Consensus Consensus { get; }
+
+    /// <summary>Only errors, unless the further configuration has another level.</summary>
+    public RecordedLog Log { get; }
 
     /// <summary>Fails the test on disposal if a role failed unexpectedly.</summary>
     public RestartWatch Restarts { get; }

@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Hosting;
@@ -54,6 +55,35 @@ public sealed class SeatStandbySpec : TestBed, IDisposable
         _servers.ReattachStandby();
 
         Assert.Equal("first", await decision.WaitAsync(Patience));
+    }
+
+    [Theory]
+    [InlineData(false, "REVOKE UPDATE ON journal FROM shop")]
+    [InlineData(true, "REVOKE UPDATE ON journal FROM shop")]
+    [InlineData(true, """
+        CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'The journal is append-only.'; END $$;
+        CREATE TRIGGER append_only BEFORE UPDATE ON journal EXECUTE FUNCTION refuse()
+        """)]
+    public async Task A_voter_with_the_store_plugin_should_need_no_update_and_warn_only_beside_a_standby(bool hasStandby, string hardening)
+    {
+        _servers.Execute(Database, "CREATE ROLE shop LOGIN; GRANT ALL ON SCHEMA public TO shop");
+        await using (var first = Start())
+            await first.LockOnceAsync();
+        _servers.Execute(Database, hardening);
+        if (!hasStandby)
+        {
+            _servers.Execute(Database, "ALTER SYSTEM SET synchronous_standby_names = ''");
+            _servers.Execute(Database, "SELECT pg_reload_conf()");
+            await UntilAsync(() => _servers.Execute(Database, "SHOW synchronous_standby_names") is "");
+        }
+
+        await using var voter = Start();
+        await voter.LockOnceAsync();
+
+        Assert.Equal(hasStandby ? 1 : 0, voter.Log.Warnings.Count(line => line.Contains("GRANT UPDATE", StringComparison.Ordinal)));
+
+        SoleVoter Start() => new(Folder, "journal.store = plugin", further: ConfigurationFactory.ParseString("akka.loglevel = WARNING")
+            .WithFallback(PluginVoterSpec.Plugins("PostgreSQL", $"{_servers.ConnectionTo(Database)};Username=shop")));
     }
 
     [Fact]

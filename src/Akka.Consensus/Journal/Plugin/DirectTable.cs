@@ -49,6 +49,7 @@ internal sealed partial class DirectTable(PluginConnector connector, string? con
             }
             catch (Exception failure) when (failure is not IOException { InnerException: not null })
             {
+                check.IsDenied = check.Update is not null && _lease is not null && IsDenial(failure);
                 throw connector.Explain(failure);
             }
             finally
@@ -68,6 +69,9 @@ internal sealed partial class DirectTable(PluginConnector connector, string? con
             Close();
         }
     }
+
+    /// <summary>PostgreSQL's codes for a missing right, a publication that forbids updates, and the exception of a trigger.</summary>
+    private static bool IsDenial(Exception failure) => failure is DbException { SqlState: "42501" or "42P10" or "P0001" };
 
     /// <summary>The plugin shares the pool of the application's <c>DataOptions</c>, and needs a connection too.</summary>
     [GeneratedRegex(@"Max(imum)? ?Pool ?Size\s*=\s*1\s*(;|$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]

@@ -44,10 +44,11 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         if (database.ShowsCancelledCommits)
             _direct = database.OpenTable(prefix, keepsConnection: true, system.Serialization.FindSerializerForType(typeof(byte[])));
         var (format, journal) = (_format, new PluginJournal(new CommitTimes(), database.ShowsCancelledCommits));
+        var hasWarned = false;
         var runner = new StatementRunner(events, _latest, format)
         {
             ExecuteDirectly = check => _direct!.Execute((CheckRows)check),
-            Changed = StopIfRowsAreLost,
+            Changed = ReportFindings,
             Interceptor = system.Settings.Setup.Get<StatementInterceptor>().Value,
         };
         _owner = new PluginOwner(events, format, directory.Path);
@@ -59,8 +60,16 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         Config Copy(string from, string to) =>
             PluginSections.Copy(config.GetConfig(from), to, $"auto-initialize = {config.GetString($"{from}.auto-initialize", "on")}");
 
-        void StopIfRowsAreLost()
+        void ReportFindings()
         {
+            if (journal.Denial is { } denial && !hasWarned)
+            {
+                hasWarned = true;
+                system.ConsensusLog().Warning("This voter cannot update its rows in the journal, so it cannot tell whether the synchronous "
+                    + "standby has a commit that has timed out. A failover can then lose a vote. Allow the update, for example with GRANT "
+                    + "UPDATE (created) ON journal, and restart the voter. {0}", denial);
+            }
+
             if (journal.Loss is { } loss)
                 Hold.Lose(JournalFailures.Damaged(Name, $"{char.ToLowerInvariant(loss[0])}{loss[1..^1]}"));
         }
