@@ -57,6 +57,13 @@ public sealed class MemberUsageSpec
     }
 
     [Fact]
+    public void A_renamed_member_beside_a_retired_one_should_not_count_as_missing()
+    {
+        Assert.False(Lacks(new Later(1, Tip: 30), new RenamedAndNarrowed(1)));
+        Assert.True(Lacks(new Later(1, Tip: 30, Currency: "NOK"), new RenamedAndNarrowed(1)));
+    }
+
+    [Fact]
     public void An_initializer_should_be_the_default_even_if_the_constructor_validates()
     {
         Assert.False(Lacks(new Validated(1), new Deposit(1)));
@@ -91,6 +98,9 @@ public sealed class MemberUsageSpec
     private sealed record Nested(long Amount, Deposit First);
 
     private sealed record Renamed(long Cents);
+
+    [RetiredMembers("Tip")]
+    private sealed record RenamedAndNarrowed(long Cents);
 
     private sealed record Later(long Amount, long Tip = 0, string Currency = "EUR")
     {

@@ -21,6 +21,7 @@ internal sealed class MemberUsage
 
     // A member is identified by its own name and that of its parent, because types may be renamed.
     private readonly Dictionary<(string Parent, string Name), int> _uses = [];
+    private readonly HashSet<(string Parent, string Name)> _retired = [];
 
     /// <param name="root">The operation.</param>
     /// <param name="fillsCaches">Whether to read all properties first, so that an empty cache does not look like dropped data.</param>
@@ -40,7 +41,7 @@ internal sealed class MemberUsage
             MayKeepUnknownFields |= value is Google.Protobuf.IMessage;
             var members = Members.GetOrAdd(value.GetType(), MembersOf);
             foreach (var retired in Retired.GetOrAdd(value.GetType(), RetiredOf))
-                _uses.TryAdd((retired is [.., var parent, _] ? parent : path.Name, retired[^1]), 0);
+                _retired.Add((retired is [.., var parent, _] ? parent : path.Name, retired[^1]));
 
             // The content of a cache may have a cache of its own, and so on without end.
             var unset = fills ? members.Select(member => member.Field).Where(field => field.GetValue(value) is null).ToArray() : [];
@@ -75,7 +76,8 @@ internal sealed class MemberUsage
     public bool Lacks(Value hashes)
     {
         var sent = Enumerable.Range(0, hashes.Length / sizeof(ushort))
-            .Select(i => BinaryPrimitives.ReadUInt16LittleEndian(hashes.Bytes.Span[(i * sizeof(ushort))..])).ToList();
+            .Select(i => BinaryPrimitives.ReadUInt16LittleEndian(hashes.Bytes.Span[(i * sizeof(ushort))..]))
+            .Except(_retired.Except(_uses.Keys).Select(HashOf)).ToList();
         return UsedHashes.Count() < sent.Count && sent.Except(_uses.Keys.Select(HashOf)).Any();
     }
 
