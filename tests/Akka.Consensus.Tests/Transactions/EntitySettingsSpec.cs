@@ -66,6 +66,7 @@ public sealed class EntitySettingsSpec(EntitySettingsSpec.Configured configured)
     [Theory]
     [InlineData("timer")]
     [InlineData("hook")]
+    [InlineData("member")]
     public async Task A_command_without_a_sender_should_outlast_the_timeout(string origin)
     {
         var hasExpired = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -76,6 +77,8 @@ public sealed class EntitySettingsSpec(EntitySettingsSpec.Configured configured)
 
         if (origin == "timer")
             counter.Tell(new Action<ConvertedCounter, IActorContext>((it, _) => it.Timers.StartSingleTimer(1, "expire", TimeSpan.Zero)));
+        else if (origin == "member")
+            counter.Tell("expire", new RemoteDeadLetters());
         else
             await Node.Begin(new(), (counter, new Move("b", 0))).ExecuteAsync(Patience);
         await hasExpired.Task.WaitAsync(Patience);
@@ -119,6 +122,14 @@ public sealed class EntitySettingsSpec(EntitySettingsSpec.Configured configured)
             if (message is "expire")
                 hasExpired.SetResult();
         }
+    }
+
+    /// <summary>Akka.Remote delivers a message without a sender as one from the dead letters of its node.</summary>
+    private sealed class RemoteDeadLetters : MinimalActorRef
+    {
+        public override ActorPath Path { get; } = ActorPath.Parse("akka.tcp://consensus@other:4053/deadLetters");
+
+        public override IActorRefProvider Provider => throw new NotSupportedException();
     }
 
     private sealed class WithStore : Entity<long>

@@ -36,7 +36,7 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
 
     public void Submit(Action<ICommandTurn> handler, Func<string, object>? refusal) =>
         Submit(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage,
-            HasSender: !reports.IsInHook && context.Sender?.Equals(context.Self) == false && context.Sender != context.System.DeadLetters));
+            HasSender: !reports.IsInHook && IsOtherActor(context.Sender)));
 
     /// <summary>Whether a message goes to <see cref="Handle"/>. Those of transactions and of the journal must pass the queue.</summary>
     public bool Takes(object message) => message is Signal
@@ -135,6 +135,10 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
         }
     }
 
+    // A message without a sender comes from the dead letters of the node on which it was sent.
+    private bool IsOtherActor(IActorRef? sender) =>
+        !sender.IsNobody() && !context.Self.Equals(sender) && sender!.Path.Elements is not ["deadLetters"];
+
     private void Release()
     {
         redelivery.Return(_messages);
@@ -144,7 +148,8 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
     private void Refuse(IActorRef? sender, Func<string, object>? refusal, string reason)
     {
         var text = reports.Warn("refused command", $"has not run the command. {reason}");
-        sender?.Tell(refusal?.Invoke(text) ?? new Status.Failure(new InvalidOperationException(text)), context.Self);
+        sender?.Tell(refusal?.Invoke(text) ?? new Status.Failure(new InvalidOperationException(text)),
+            context.Self.Equals(sender) ? ActorRefs.Nobody : context.Self); // an actor that answers all messages would loop
     }
 
     private abstract record Signal : INoSerializationVerificationNeeded, IDeadLetterSuppression;
