@@ -1,13 +1,13 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
-using Akka.Event;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Commands that change a mutable state themselves, as their former class did.</summary>
+/// <summary>Commands that change a mutable state themselves, in ways that <see cref="ConversionSpec"/> does not draw.</summary>
 public sealed class MutableCommandSpec : EntitySpec
 {
     private static readonly PayIn One = new("", 1);
@@ -15,101 +15,114 @@ public sealed class MutableCommandSpec : EntitySpec
     public MutableCommandSpec(TransactionNode node)
         : base(node) => Actor = System.ActorOf(Props.Create<Till>(Id), Id);
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(2)]
-    public async Task A_handler_that_anticipates_its_event_should_fail_and_store_nothing(int earlier)
-    {
-        for (var i = 0; i < earlier; i++)
-            await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
-
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync((till, turn) =>
-        {
-            till.Drawer.Coins.Add(1);
-            turn.Persist(One, _ => till.Reply());
-        }));
-
-        Assert.Matches("changed Drawer.Coins itself before an event.*only in ApplyFormerEvent", failure.Message);
-        Assert.Equal((earlier, earlier), (await BalanceAsync(), Node.CountEvents(Id)));
-    }
-
     [Fact]
-    public async Task A_change_before_the_command_should_fail_it_too()
-    {
-        await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
-
-        await Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>(One, Patience));
-
-        Assert.Equal(1, await BalanceAsync());
-    }
-
-    [Fact]
-    public async Task An_event_without_an_effect_should_hide_no_change()
-    {
-        await RunAsync((till, turn) => turn.PersistAll<object>([One, "noted"], stored =>
-        {
-            if (stored is PayIn)
-                till.Drawer.Coins.Add(1);
-            else
-                till.Reply();
-        }));
-        Assert.Equal(1, await BalanceAsync());
-
-        await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync((till, turn) =>
-        {
-            till.Drawer.Coins.Add(1);
-            turn.PersistAll<object>(["noted", One], _ => till.Reply());
-        }));
-
-        Assert.Equal(1, await BalanceAsync());
-    }
-
-    [Fact]
-    public async Task A_change_between_two_events_should_fail_the_second()
-    {
-        await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync((till, turn) =>
-        {
-            turn.Persist("noted", _ => { });
-            till.Drawer.Coins.Add(1);
-            turn.Persist(One, _ => till.Reply());
-        }));
-
-        Assert.Equal(0, await BalanceAsync());
-    }
-
-    [Fact]
-    public async Task A_handler_that_catches_that_failure_should_have_its_former_state()
+    public async Task A_handler_that_applies_each_event_through_one_reference_should_count_each_once()
     {
         var total = await RunAsync((till, turn) =>
         {
-            till.Drawer.Coins.Add(1);
-            Record.Exception(() => turn.Persist(One, _ => { }));
-            till.Reply();
+            var drawer = till.Drawer;
+            for (var amount = 1; amount <= 3; amount++)
+            {
+                drawer.Take(drawer.Total + 1);
+                turn.Persist(new PayIn("", drawer.LastAmount), _ => { });
+            }
+
+            turn.Persist("noted", _ => till.Reply());
         });
 
-        Assert.Equal((0, 0), (total, Node.CountEvents(Id)));
+        Assert.Equal((7, 7), (total, await BalanceAsync()));
+        await RestartAsync<Till>();
+        Assert.Equal(7, await BalanceAsync());
     }
 
     [Fact]
-    public async Task The_change_of_a_callback_should_reach_neither_the_next_command_nor_a_snapshot()
+    public async Task A_handler_that_applies_only_its_second_event_should_count_each_once()
     {
-        var log = new RecordedLog(System);
-        foreach (var saves in new[] { false, true, false })
+        var total = await RunAsync((till, turn) =>
         {
-            await Actor.Ask<long>("visit", Patience);
-            await RunAsync((till, turn) => turn.Persist(One, _ =>
-            {
-                till.Drawer.Coins.Add(1);
-                if (saves)
-                    till.SaveSnapshot(till.Drawer);
-                till.Reply();
-            }));
-        }
+            turn.Persist(One, _ => { });
+            till.Drawer.Take(10);
+            turn.Persist(new Tagged(new PayIn("", 10), ["paid"]), _ => till.Reply());
+        });
 
-        Assert.Equal(3, await BalanceAsync());
-        await RestartAsync<Till>();
-        Assert.Equal(3, await BalanceAsync());
-        await log.FirstAsync<Warning>("The change is undone");
+        Assert.Equal(11, total);
+    }
+
+    [Fact]
+    public async Task A_cache_that_is_filled_after_a_repeat_should_not_count_as_another_change()
+    {
+        var seen = await RunAsync((till, turn) =>
+        {
+            till.Drawer.Take(1);
+            turn.Persist(One, _ => { });
+            till.Reply();
+        });
+
+        Assert.Equal((1, 1), (seen, await BalanceAsync()));
+    }
+
+    [Fact]
+    public async Task The_change_of_an_earlier_message_should_stay_although_it_equals_the_next_event()
+    {
+        await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
+        await Actor.Ask<long>(One, Patience);
+
+        Assert.Equal(3, await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply())));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_repeat_beside_TryChange_should_count_once(bool isInHandler)
+    {
+        await RunAsync((till, turn) =>
+        {
+            if (isInHandler)
+            {
+                till.Tip();
+                till.Drawer.Take(1);
+            }
+
+            turn.Persist(One, _ =>
+            {
+                if (!isInHandler)
+                {
+                    till.Drawer.Take(1);
+                    till.Tip();
+                }
+
+                till.Reply();
+            });
+        });
+
+        Assert.Equal(101, await RunAsync((till, _) => till.Reply()));
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_is_derived_from_a_repeat_should_not_be_stored()
+    {
+        var reply = await Actor.Ask<ISnapshotResponse>(new Action<Till, ICommandTurn>((till, turn) => turn.Persist(One, _ =>
+        {
+            till.Drawer.Take(1);
+            till.SaveAndReply(till.Drawer.Total);
+        })), Patience);
+
+        Assert.Matches("Remove that line", Assert.IsType<SaveSnapshotFailure>(reply).Cause.Message);
+        Assert.Equal(1, await BalanceAsync());
+        Assert.Null(await LoadSnapshotAsync());
+    }
+
+    [Fact]
+    public async Task A_change_that_a_later_event_cannot_follow_should_lose_no_event()
+    {
+        var total = await RunAsync((till, turn) => turn.PersistAll<object>(["noted", One], stored =>
+        {
+            till.Drawer.IsClosed = stored is "noted";
+            if (stored is PayIn)
+                till.Reply();
+        }));
+
+        Assert.Equal(1, total);
     }
 
     [Fact]
@@ -150,49 +163,69 @@ public sealed class MutableCommandSpec : EntitySpec
 
         public long LastAmount { get; set; }
 
+        public bool IsClosed { get; set; }
+
         public int Visits { get => _visits; set => _visits = value; }
 
         public long Total => (_summed = _summed.Count == Coins.Count ? _summed : (Coins.Count, Coins.Sum())).Sum;
+
+        public void Take(long amount) => Coins.Add(LastAmount = IsClosed ? throw new InvalidOperationException("It is closed.") : amount);
 
         public string Label(long amount) => _labels[amount] = $"{amount} {_currency ??= "EUR"}";
     }
 
     private sealed class Till(string id) : TransactionalActor<Drawer>(new Drawer())
     {
+        private IActorRef? _saver;
+
         public override string PersistenceId => id;
 
         public Drawer Drawer => State;
 
         public void Reply() => Sender.Tell(State.Total + State.Tips);
 
+        public void Tip() => TryChange(new PayIn("", 100), () => { }, out _);
+
+        public void SaveAndReply(object snapshot)
+        {
+            _saver = Sender;
+            SaveSnapshot(snapshot);
+        }
+
         protected override IEnumerable<string> KeysOf(object operation) => [];
 
-        protected override Vote Check(Drawer state, object operation, out string? reason) => throw new NotSupportedException();
+        protected override Vote Check(Drawer state, object operation, out string? reason)
+        {
+            reason = null;
+            return Vote.Yes;
+        }
 
-        protected override Drawer Apply(Drawer state, object operation) => throw new NotSupportedException();
+        protected override Drawer Apply(Drawer state, object operation)
+        {
+            state.Tips += ((PayIn)operation).Amount;
+            return state;
+        }
 
         protected override Drawer RestoreFormerSnapshot(object snapshot) => (Drawer)snapshot;
 
         protected override Drawer ApplyFormerEvent(Drawer state, object formerEvent)
         {
             if (formerEvent is PayIn paid)
-                state.Coins.Add(state.LastAmount = paid.Amount);
+                state.Take(paid.Amount);
             return state;
         }
 
         protected override void OnMessage(object message)
         {
-            if (message is "visit")
-                State.Visits++;
             if (message is "tip")
                 State.Tips += 100;
-            if (message is PayIn early)
-                State.Coins.Add(early.Amount);
-            if (message is PayIn)
-                RunCommand(turn => turn.Persist(message, _ => Reply()));
-            else if (message is Action<Till, ICommandTurn> handler)
+            if (message is PayIn unstored)
+                State.Take(unstored.Amount);
+            if (message is Action<Till, ICommandTurn> handler)
                 RunCommand(turn => handler(this, turn));
-            else if (message is not ISnapshotResponse)
+            else if (message is ISnapshotResponse)
+                _saver.Tell(message);
+            else
                 Reply();
         }
     }

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Event;
 using Akka.Persistence;
 using Xunit;
 
@@ -128,16 +130,107 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
     }
 
     [Fact]
-    public async Task A_sharded_entity_should_keep_the_events_that_fence_its_former_instances()
+    public async Task A_sharded_entity_should_erase_its_data_with_a_warning_and_continue()
     {
-        var region = await ClusterSharding.Get(System).StartAsync("fenced", id => Props.Create<Listener>(id, _replies.Writer),
+        var log = new RecordedLog(System);
+        var region = await ClusterSharding.Get(System).StartAsync("erased", id => Props.Create<Listener>(id, _replies.Writer),
             ClusterShardingSettings.Create(System), HashCodeMessageExtractor.Create(1, _ => null));
+        RunSharded(counter => counter.Change(2, () => counter.Command(turn =>
+            turn.Persist(new PayIn("secret", 40), _ => counter.SaveSnapshot("own")))));
+        await NextAsync<SaveSnapshotSuccess>();
 
-        region.Tell(new ShardingEnvelope("fenced", new Action<ConvertedCounter, IActorContext>((counter, _) =>
-            counter.Change(2, () => counter.DeleteMessages(1)))));
+        RunSharded(counter => counter.Command(turn => turn.Persist(new PayIn("", -42), _ => counter.DeleteMessages(long.MaxValue))));
+        await NextAsync<DeleteMessagesSuccess>();
+        RunSharded(counter => counter.DeleteSnapshots(SnapshotSelectionCriteria.Latest));
+        await NextAsync<DeleteSnapshotsSuccess>();
 
-        Assert.Matches("prune-events-after", (await NextAsync<DeleteMessagesFailure>()).Cause.Message);
-        Assert.Equal(1, Node.CountEvents("fenced"));
+        Assert.Equal(0L, Node.Execute("SELECT count(*) FROM journal WHERE instr(message, CAST('secret' AS BLOB))"));
+        Assert.Equal((1L, 1L), (Node.CountEvents(Id), Node.Execute($"SELECT count(*) FROM snapshot WHERE persistence_id = '{Id}'")));
+        await log.FirstAsync<Warning>("former instance");
+        await AssertHealthyAsync(Converted, 0);
+
+        void RunSharded(Action<ConvertedCounter> habit) =>
+            region.Tell(new ShardingEnvelope(Id, new Action<ConvertedCounter, IActorContext>((counter, _) => habit(counter))));
+    }
+
+    [Fact]
+    public async Task No_reply_should_come_from_the_actor_itself()
+    {
+        await StoreAsync(Change(1));
+        var senders = new ConcurrentQueue<IActorRef>();
+        Actor = System.ActorOf(Props.Create<Answering>(Id, senders), Id);
+
+        Run(counter =>
+        {
+            counter.SaveSnapshot("own");
+            counter.DeleteMessages(1);
+            counter.DeleteMessages(1000);
+            counter.DeleteSnapshots(SnapshotSelectionCriteria.Latest);
+            counter.DeleteSnapshot(1);
+        });
+
+        await UntilAsync(() => senders.Count >= 5);
+        Assert.DoesNotContain(Actor, senders);
+    }
+
+    [Fact]
+    public async Task The_refusal_of_a_command_of_the_actor_should_not_come_from_itself()
+    {
+        await StoreAsync(Change(1), Change(2));
+        DeleteFirstEvent();
+        var senders = new ConcurrentQueue<IActorRef>();
+        Actor = System.ActorOf(Props.Create<Answering>(Id, senders), Id);
+
+        Actor.Tell("next", Actor);
+
+        await UntilAsync(() => !senders.IsEmpty);
+        Assert.DoesNotContain(Actor, senders);
+    }
+
+    [Fact]
+    public async Task A_snapshot_without_a_new_event_should_take_a_number_only_if_the_state_has_changed()
+    {
+        await StartWalletAsync();
+        Assert.Equal((1, 1, 2), (await SaveNoteAsync(1), await SaveNoteAsync(1), await SaveNoteAsync(2)));
+
+        await StartWalletAsync();
+
+        Assert.Equal(2, await Actor.Ask<int>(new Action<IWallet>(wallet => wallet.Reply(wallet.Purse.Note)), Patience));
+        Assert.Equal(2, await SaveNoteAsync(2));
+    }
+
+    [Fact]
+    public async Task A_stop_that_overtakes_a_snapshot_should_cause_a_warning()
+    {
+        var log = new RecordedLog(System);
+        await StartWalletAsync();
+        await SaveNoteAsync(1);
+
+        Actor.Tell(new Action<IWallet>(wallet =>
+        {
+            wallet.Purse.Note = 2;
+            wallet.SaveSnapshot("own");
+            System.Stop(Actor);
+        }));
+
+        await log.FirstAsync<Warning>("ConvertedWallet was stopped before");
+    }
+
+    private async Task StartWalletAsync()
+    {
+        await (Actor is null ? StoreAsync(new Spent(0, "", 1)) : Node.CrashAsync(Actor));
+        Action<object> observe = reply => _replies.Writer.TryWrite(reply);
+        Actor = System.ActorOf(Props.Create<ConvertedWallet>(Id, observe, false, true), Id);
+    }
+
+    private async Task<long> SaveNoteAsync(int note)
+    {
+        Actor.Tell(new Action<IWallet>(wallet =>
+        {
+            wallet.Purse.Note = note;
+            wallet.SaveSnapshot("own");
+        }));
+        return (await NextAsync<SaveSnapshotSuccess>()).Metadata.SequenceNr;
     }
 
     private void Start() => Actor = System.ActorOf(Props.Create<Listener>(Id, _replies.Writer), Id);
@@ -155,6 +248,18 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
                 replies.TryWrite(message);
             else
                 base.OnMessage(message);
+        }
+    }
+
+    /// <summary>Like an actor that answers each message that it does not know.</summary>
+    private sealed class Answering(string id, ConcurrentQueue<IActorRef> senders) : ConvertedCounter(id)
+    {
+        protected override void OnMessage(object message)
+        {
+            if (message is Delegate or string)
+                base.OnMessage(message);
+            else
+                senders.Enqueue(Sender);
         }
     }
 }

@@ -134,8 +134,8 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
             role.Keys.Release(decided);
     }
 
-    /// <summary>Replaces the latest state, which the application has changed in place, with a copy from before that change.</summary>
-    public void Correct(TState latest) => (Latest, State) = (latest, IsWriting ? State : latest);
+    /// <summary>Replaces <see cref="State"/> during a command that has changed it in place. The pending states stay as they are.</summary>
+    public void Correct(TState state) => (State, Latest) = (state, IsWriting ? Latest : state);
 
     /// <summary>In recovery: continues with the state of a snapshot, or with that after another actor's event.</summary>
     public void Restore(TState state)

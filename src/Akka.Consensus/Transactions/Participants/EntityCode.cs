@@ -55,7 +55,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     /// <summary>A recovery needs at most one copy for all its events: of the initial state, which other entities may share.</summary>
     public StateFold<TState>? Replay { get; set; }
 
-    /// <summary>A fold of the latest state that nothing has used yet. Any other fold ends it, because that may replace the state.</summary>
+    /// <summary>An unused fold of the visible state. Any other fold ends it, because that may replace the state.</summary>
     public StateFold<TState>? NextFold { get; set; }
 
     /// <summary>Null unless the recovery has read only a part of an operation, which another release has stored.</summary>

@@ -103,6 +103,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private protected CheckpointWriter Snapshots { get; }
 
+    /// <summary>Whether a snapshot must wait for a command that changes the state in place.</summary>
+    private protected virtual bool IsUnsettled => false;
+
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
 
@@ -303,7 +306,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (!_effects.TryExecute())
             return;
         _traces.Update();
-        Snapshots.TakeIfDue(Role, OwnJournal);
+        if (!IsUnsettled)
+            Snapshots.TakeIfDue(Role, OwnJournal);
         if (Role.IsSettled)
             Wiring.Active.Forget(Wiring.Name);
         if (Role.Branches.Count > 0)
@@ -370,7 +374,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 Wiring.Active.Update(Wiring.Name, Role);
                 return true;
             default:
-                return !Self.Equals(Sender) && Snapshots.Handle(message);
+                return Sender is not Nobody && !Self.Equals(Sender) && Snapshots.Handle(message);
         }
     }
 

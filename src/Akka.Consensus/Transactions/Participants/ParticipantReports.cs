@@ -103,6 +103,17 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
     public void ReportNoSnapshots(long events, string cause) => Report($"{Id}\nsnapshot",
         $"The participant {Id} has stored {events} events without a snapshot, and each recovery replays them. {cause}", isPermanent: true);
 
+    public void ReportDeletion(string? needForEvents)
+    {
+        if (needForEvents is not null)
+            Warn("deletion", $"has deleted events. {needForEvents}");
+        if (role.StableName is not null)
+        {
+            Problems.Report($"{actor.GetType().Name} deletes its events, which keep a paused former instance from voting. Call "
+                + "DeleteMessages only to erase data. To save space, set akka.consensus.transactions.prune-events-after.", degrades: false);
+        }
+    }
+
     public void SnapshotSaved() => Problems.ResolveEntity($"{Id}\nsnapshot");
 
     /// <summary>The journal has no trace of this loss, so a recovery must not end the report.</summary>

@@ -31,7 +31,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private readonly OwnEventChecks<TState> _ownEvents;
     private readonly CommandQueue<TState> _commands;
     private readonly HookBarrier _barrier;
-    private readonly StateGuard<TState> _guard;
+    private readonly CommandEvents<TState> _events;
     private readonly StoreRequests _requests;
     private readonly bool _appliesFormerEvents;
 
@@ -55,17 +55,17 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Reports);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
-        _guard = new StateGuard<TState>(this, _core, code, Problems);
+        _events = new CommandEvents<TState>(_core, code, new(this, _core, code, Problems), OwnJournal, _ownEvents, Execute);
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
-        _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
-            new CommandEvents<TState>(_core, _guard, OwnJournal, _ownEvents), OwnJournal, Reports);
+        _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout), _events,
+            OwnJournal, Reports);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
-    protected TState State => _argument.IsSet ? _argument.State : _guard.Expose();
+    protected TState State => _argument.IsSet ? _argument.State : _events.Expose();
 
     /// <summary>
     /// Whether <see cref="Check"/> or <see cref="Apply"/> may change the state in place. Return false to save the copies of a large state
@@ -112,6 +112,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
+
+    private protected sealed override bool IsUnsettled => _events.IsUnsettled;
 
     bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
 
@@ -188,8 +190,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     /// <summary>
     /// Returns the state after an event of the application: one of <see cref="RunCommand"/>, or one that another persistent actor has
-    /// stored under this persistence id. For an event of this actor's own <c>Persist</c>, return the state unchanged. Without an override,
-    /// the entity ignores such events, and reports a problem. It must have no side effects.
+    /// stored under this persistence id. If this class still stores events with Akka's <c>Persist</c>, give them types of their own, and
+    /// return the state unchanged for those. Without an override, the entity ignores all such events, and reports a problem. It must have
+    /// no side effects.
     /// </summary>
     protected virtual TState ApplyFormerEvent(TState state, object formerEvent)
     {
@@ -218,6 +221,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <returns>Whether the change is possible.</returns>
     protected bool TryChange(object operation, Action done, out string? reason)
     {
+        _events.Settle();
         if (!_core.TryChange(operation, out var change, out reason))
             return false;
         if (change is null)
@@ -228,7 +232,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
         Store(change, () =>
         {
-            _core.Written(id: null);
+            _events.Written(row: null);
             if (_hasHook)
                 Reports.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(Read(change.Operation))));
             done();
@@ -263,14 +267,14 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Stores a snapshot, and replies as Akka's method does. It fails while the state lacks stored data.</summary>
     /// <remarks>
     /// The argument lacks the votes and ids. So it is stored only while the former class may run: see <see cref="SupportsFormerClass"/>.
-    /// Afterwards the actor stores its own snapshot instead, which has <see cref="State"/>.
+    /// Afterwards the actor stores its own snapshot instead, which has <see cref="State"/> as the running handler or callback leaves it.
     /// </remarks>
-    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(snapshot, _guard.UndoChange()));
+    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(_events.Correct(snapshot)));
 
     /// <summary>Deletes events once a snapshot replaces them, and replies as Akka's method does.</summary>
     /// <remarks>
-    /// It fails while the state lacks stored data. After its conversion, it also fails in a sharded entity or a singleton, whose events
-    /// fence its former instances: set <c>akka.consensus.transactions.prune-events-after</c> instead.
+    /// It fails while the state lacks stored data, or without a reliable snapshot store. The events of a sharded entity or a singleton also
+    /// fence its former instances. So use it there to erase data, and <c>akka.consensus.transactions.prune-events-after</c> to save space.
     /// </remarks>
     public new void DeleteMessages(long toSequenceNr) => Request(() => _requests.DeleteMessages(toSequenceNr));
 
@@ -294,13 +298,13 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     {
         _barrier.Release();
         _commands.Abandon();
-        if (((_hasHook && _core.IsWriting) || _commands.IsWaiting) && !Reports.HasFailed)
-        {
-            Problems.Report($"{GetType().Name} was stopped before a command or {nameof(OnCommitted)} could run. Replace PoisonPill with "
-                + "a message of your own, also as the HandOffStopMessage. After TryChange, stop only when it is done.", degrades: false);
-        }
-
         base.AroundPostStop();
+        if (((_hasHook && _core.IsWriting) || _commands.IsWaiting || Snapshots.IsAwaited) && !Reports.HasFailed)
+        {
+            Problems.Report($"{GetType().Name} was stopped before a command, {nameof(OnCommitted)} or a snapshot could run. Replace "
+                + "PoisonPill with a message of your own, also as the HandOffStopMessage. After TryChange or SaveSnapshot, stop only when "
+                + "it is done.", degrades: false);
+        }
     }
 
     /// <inheritdoc/>

@@ -12,9 +12,7 @@ public interface ICommandTurn
     /// <typeparam name="TEvent">The type of the event.</typeparam>
     /// <param name="newEvent">The application's event, possibly in a <c>Tagged</c>. The journal's event adapters apply to it.</param>
     /// <param name="stored">Runs when the event is durable and <c>State</c> has its effect, before the actor's next message.</param>
-    /// <exception cref="InvalidOperationException">
-    /// The turn has ended, <c>ApplyFormerEvent</c> is not overridden, or the command has changed a mutable state itself.
-    /// </exception>
+    /// <exception cref="InvalidOperationException">The turn has ended, or <c>ApplyFormerEvent</c> is not overridden.</exception>
     void Persist<TEvent>(TEvent newEvent, Action<TEvent> stored)
         where TEvent : notnull;
 

@@ -53,6 +53,9 @@ internal sealed class CheckpointWriter
     /// <summary>Takes the responses to the requests of others.</summary>
     public Action<object>? OnOtherResponse { get; set; }
 
+    /// <summary>Whether somebody waits for a snapshot that has not been sent to the store.</summary>
+    public bool IsAwaited => _requests.Count > 0 || (_served.Count > 0 && _saving is null);
+
     /// <summary>Makes a snapshot due, which has all events stored so far.</summary>
     public void Request(Action<ISnapshotResponse> done) => _requests.Add(done);
 
@@ -76,7 +79,7 @@ internal sealed class CheckpointWriter
         {
             var captured = _recovery.CreateCheckpoint();
             var kept = _lease?.Pruning.AddTo(captured, _lease.Mark) ?? captured;
-            journal.WhenDurable(() => Save(kept));
+            journal.WhenDurable(() => Save(kept, journal));
         }
         catch (Exception unfit)
         {
@@ -138,11 +141,19 @@ internal sealed class CheckpointWriter
         answered.ForEach(done => done(response));
     }
 
-    private void Save(ParticipantCheckpoint kept)
+    private void Save(ParticipantCheckpoint kept, ParticipantJournal journal)
     {
-        // Akka deletes the snapshot of a number for which a write has failed, so the newest is never written again.
-        _saving = _actor.SnapshotSequenceNr;
-        if (_saving == Plan.Durable && _saving > 0)
+        // Akka deletes the snapshot of a number for which a write has failed, so the newest is never written again. If the state has
+        // changed without an event, an empty row provides the next number.
+        var (isTaken, hash) = (_actor.SnapshotSequenceNr == Plan.Durable && Plan.Durable > 0, kept.State?.Content.GetHashCode());
+        if (isTaken && hash != Plan.StateHash)
+        {
+            journal.Store(new ParticipantStarted(), () => Save(kept, journal));
+            return;
+        }
+
+        (_saving, Plan.StateHash) = (_actor.SnapshotSequenceNr, hash);
+        if (isTaken)
             Handle(new SaveSnapshotSuccess(Metadata));
         else
             _actor.SaveSnapshot(kept);
@@ -154,8 +165,8 @@ internal sealed class CheckpointWriter
         var isNewestLost = Plan.Durable > 0 && ((response as DeleteSnapshotsSuccess)?.Criteria.MaxSequenceNr >= Plan.Durable
             || (written ?? (response as DeleteSnapshotSuccess)?.Metadata)?.SequenceNr == Plan.Durable);
         var deleted = (response as DeleteMessagesSuccess)?.ToSequenceNr;
-        if (deleted is not null && _recovery.NeedForEvents is { } need)
-            _reports.Warn("deletion", $"has deleted events. {need}");
+        if (deleted is not null)
+            _reports.ReportDeletion(_recovery.NeedForEvents);
         if (isNewestLost)
             Plan.Durable = 0;
         var isNeeded = isNewestLost || response is SaveSnapshotSuccess || deleted > Plan.Durable;

@@ -53,10 +53,7 @@ internal sealed class ParticipantRecovery
     public string? UnreadData => _result.MayTakeSnapshots ? null : _result.Problem;
 
     /// <summary>Why the application may not delete events that a checkpoint replaces; null if it may.</summary>
-    public string? NeedForEvents => _role.StableName is not null
-        ? "The events of a sharded entity or a singleton keep its former instances from voting. Remove the call of DeleteMessages, and set "
-            + "akka.consensus.transactions.prune-events-after."
-        : _result.Problem ?? SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId);
+    public string? NeedForEvents => _result.Problem ?? SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId);
 
     /// <summary>The events up to this number were missing from the application's history, and the state does without them.</summary>
     public long DiscardedUpTo => _result.Problem is null ? _replay.FirstGap?.Last ?? 0 : 0;
@@ -197,8 +194,9 @@ internal sealed class ParticipantRecovery
                 + "and correct it. The report ends with a recovery from a later snapshot.");
         }
 
-        var problem = $"{loss} It accepts no transaction or change. Set SnapshotPluginId to the store that has its latest snapshot, or "
-            + $"restore that or the events from a backup, and restart it. To continue without them, add its persistence id to {AcceptKey}.";
+        var problem = $"{loss} It accepts no transaction or change. Set SnapshotPluginId to the store that has its latest snapshot "
+            + $"(Akka's default is {SnapshotStores.Local}), or restore that or the events from a backup, and restart it. To continue "
+            + $"without them, add its persistence id to {AcceptKey}.";
         return _replay.LacksBeginning && !HasTransactions ? RecoveryResult.Unusable(problem) : RecoveryResult.Incomplete(problem);
     }
 
@@ -224,7 +222,8 @@ internal sealed class ParticipantRecovery
     private bool IsDiscarded()
     {
         var prunes = !Entity!.KeepsEvents && (_role.StableName is null || _settings.PruneEventsAfter is not null);
-        return Entity.AppliesFormerEvents && !HasTransactions && _actor.SnapshotPluginId != SnapshotStores.None
+        var hasNoSnapshot = _actor.SnapshotPluginId != SnapshotStores.None || SnapshotStores.HasNoFiles(_system.Settings.Config);
+        return Entity.AppliesFormerEvents && !HasTransactions && hasNoSnapshot
             && !_adapters.DropsOwnRows && !(prunes && _replay.Count >= _settings.ParticipantSnapshotInterval);
     }
 

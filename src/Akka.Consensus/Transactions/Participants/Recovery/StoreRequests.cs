@@ -17,19 +17,18 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
 
     private long Newest => checkpoints.Plan.Durable;
 
-    /// <param name="snapshot">The application's snapshot, which lacks the votes and ids.</param>
-    /// <param name="problem">Why the state must not be stored; null if it may.</param>
-    public void SaveSnapshot(object snapshot, string? problem)
+    /// <param name="snapshot">The application's snapshot, which lacks the votes and ids; and why it must not be stored, or null.</param>
+    public void SaveSnapshot((object Content, string? Problem) snapshot)
     {
         var isConverting = Begin();
-        if ((problem ?? recovery.UnreadData) is { } reason)
+        if ((recovery.UnreadData ?? (isConverting ? snapshot.Problem : null)) is { } reason)
         {
             Reply(checkpoints.FailureOf(reason));
         }
         else if (isConverting)
         {
             Track(newest: actor.SnapshotSequenceNr);
-            actor.SaveSnapshot(snapshot);
+            actor.SaveSnapshot(snapshot.Content);
         }
         else
         {
@@ -45,7 +44,9 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
             Track(deleted: upTo);
         if ((isConverting ? recovery.UnreadData : recovery.NeedForEvents) is { } need)
             Refuse(need);
-        else if (isConverting || upTo > actor.LastSequenceNr) // Akka refuses the latter
+        else if (upTo > actor.LastSequenceNr)
+            Refuse($"Its last event has the number {actor.LastSequenceNr}, which is less than {upTo}.");
+        else if (isConverting)
             actor.DeleteMessages(upTo);
         else if (upTo <= Newest)
             Delete(response: null);
@@ -99,6 +100,6 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
         return recovery.IsConverting;
     }
 
-    // The sender marks it for the application, also when it returns from a stash.
-    private void Reply(object response) => self.Tell(response, self);
+    // The sender marks it for the application, also when it returns from a stash. An answer to it goes nowhere.
+    private void Reply(object response) => self.Tell(response, ActorRefs.Nobody);
 }
