@@ -46,7 +46,7 @@ internal sealed class ObjectCopy
             return 0;
         if (!shape.IsReadOnly || shape.IsHandle || depth > MaxDepth || shape.FrozenFlag?.GetValue(value) is false)
             return null;
-        if (KnownImmutable.TryGetValue(value, out _))
+        if (!type.IsValueType && KnownImmutable.TryGetValue(value, out _))
             return 0;
         var parts = new object?[shape.OpenFields.Length];
         for (var i = 0; i < parts.Length; i++)

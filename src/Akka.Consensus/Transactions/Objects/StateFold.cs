@@ -17,6 +17,7 @@ namespace Akka.Consensus.Transactions;
 internal sealed class StateFold<TState>
 {
     private ObjectImprint? _copy;
+    private bool _isFirstUnchecked;
 
     /// <param name="first">The state to begin with.</param>
     /// <param name="isProtected">False if the functions change nothing in place, or if nobody else refers to the state.</param>
@@ -44,8 +45,15 @@ internal sealed class StateFold<TState>
     /// <summary>Whether a function has changed the copy.</summary>
     public bool IsCopyChanged { get; private set; }
 
-    /// <summary>Whether a function has changed the original, although it had left the copy unchanged.</summary>
-    public bool IsFirstChanged { get; private set; }
+    /// <summary>Whether a function has changed the original, although it had left the copy unchanged. Searched on demand.</summary>
+    public bool IsFirstChanged
+    {
+        get
+        {
+            (field, _isFirstUnchecked) = (field || (_isFirstUnchecked && Original!.FindChange() is not null), false);
+            return field;
+        }
+    }
 
     /// <summary>Runs a function. It may change its argument, but does so at most once.</summary>
     /// <exception cref="EntityStateException">The function has changed a part that the copy shares with the original.</exception>
@@ -54,30 +62,8 @@ internal sealed class StateFold<TState>
         if (Original is null || IsCopyChanged || IsFirstChanged)
             return State = function(State, argument);
         Rehearse(function, ObjectCopy.Of(argument));
-        if (IsCopyChanged)
-            return State = Copy;
-        try
-        {
-            return State = function(State, argument);
-        }
-        finally
-        {
-            IsFirstChanged = Original.FindChange() is not null;
-        }
-    }
-
-    /// <summary>Runs the only function of this fold. That saves the searches for changes whose results would not matter.</summary>
-    /// <param name="function">The function.</param>
-    /// <param name="argument">Its second argument.</param>
-    /// <param name="changesInPlace">Whether the application is known to change its state in place, and so to accept copies.</param>
-    public TState RunOnce(Func<TState, object, TState> function, object argument, bool changesInPlace)
-    {
-        if (Original is null)
-            return function(State, argument);
-        if (changesInPlace)
-            return function(Copy, ObjectCopy.Of(argument));
-        Rehearse(function, ObjectCopy.Of(argument));
-        return IsCopyChanged ? Copy : function(State, argument);
+        _isFirstUnchecked = !IsCopyChanged;
+        return State = IsCopyChanged ? Copy : function(State, argument);
     }
 
     private void Rehearse(Func<TState, object, TState> function, object argument)

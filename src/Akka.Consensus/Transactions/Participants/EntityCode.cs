@@ -112,8 +112,11 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     /// <summary>Applies an event of the application as a replay will find it.</summary>
     public TState ApplyEvent(TState state, object row, StateFold<TState>? prepared = null)
     {
-        NextFold = null;
-        return (prepared ?? Fold(state)).RunOnce(actor.ApplyFormerEvent, row is Tagged tagged ? tagged.Payload : row, ChangesInPlace);
+        (var stored, NextFold) = (row is Tagged tagged ? tagged.Payload : row, null);
+
+        // An application that is known to change its state in place accepts copies, so it needs no rehearsal.
+        return ChangesInPlace ? actor.ApplyFormerEvent(prepared is null ? ObjectCopy.Of(state) : prepared.Copy, ObjectCopy.Of(stored))
+            : (prepared ?? Fold(state)).Add(actor.ApplyFormerEvent, stored);
     }
 
     public StateFold<TState> Fold(TState state)
