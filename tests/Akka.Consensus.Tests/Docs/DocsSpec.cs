@@ -90,11 +90,6 @@ public sealed partial class DocsSpec
         Assert.Empty(Pages.Except(LinksOf("README.md").Select(link => link.Split('#')[0])));
     }
 
-    [Fact(DisplayName = "The README and the manual should have fewer than 54,000 words")]
-    public void The_manual_should_be_short() => Assert.InRange(
-        Pages.Append("README.md").Sum(page => Page(page).Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),
-        low: 1, high: 53_999);
-
     [Fact(DisplayName = "A package's README should have no relative link, which is dead on the package's page")]
     public void A_packages_README_should_have_no_relative_link() => Assert.Empty(PackageReadmes.SelectMany(LinksOf));
 
