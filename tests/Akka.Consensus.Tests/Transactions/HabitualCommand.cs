@@ -5,6 +5,8 @@ internal enum Applier
 {
     OnlyTheFormerCallback,
     Callback,
+    LastCallback,
+    HandlerAtFirst,
     HandlerBeforePersist,
     HandlerAfterPersist,
     BeforeRunCommand,
@@ -38,12 +40,13 @@ internal sealed record HabitualCommand(int[] Amounts, Applier Applier, Batching 
     public string? Difference => Amounts is [] ? null : Applier switch
     {
         Applier.BeforeRunCommand => "A change before RunCommand may have nothing to do with the command.",
-        Applier.Callback when Has(Habits.CallbackReadsTotal) => "A callback reads the state before its repeat is undone.",
-        Applier.Callback when ChangesInCallback => "A callback mixes its repeat with another change.",
-        Applier.HandlerBeforePersist when Has(Habits.HandlerDropsExpired | Habits.HandlerStoresNote) || MixesInCallback =>
+        Applier.HandlerAtFirst when Amounts.Length > 1 && Batching == Batching.PersistInCallback =>
+            "A handler applies an event that only a callback stores.",
+        Applier.Callback or Applier.LastCallback when Has(Habits.CallbackReadsTotal) =>
+            "A callback reads the state before its repeat is undone.",
+        Applier.Callback or Applier.LastCallback when ChangesInCallback => "A callback mixes its repeat with another change.",
+        Applier.HandlerAtFirst or Applier.HandlerBeforePersist when ChangesInHandler || MixesInCallback =>
             "A handler mixes its repeat with another change.",
-        Applier.HandlerBeforePersist or Applier.HandlerAfterPersist when SeesPendingEvents =>
-            "A handler has applied several events, but a callback sees only those that are durable.",
         Applier.HandlerBeforePersist when NestsEqualEvents =>
             "A callback applies the next event, which equals its own. It counts once, but the rest of that callback does not see it.",
         _ => null,
@@ -52,13 +55,12 @@ internal sealed record HabitualCommand(int[] Amounts, Applier Applier, Batching 
     /// <summary>Whether the converted handler is as the guide asks, so that it must cause no warning.</summary>
     public bool IsClean => Applier == Applier.OnlyTheFormerCallback && (Habits & ~(Habits.CallbackSaves | Habits.CallbackReadsTotal)) == 0;
 
+    private bool ChangesInHandler => Has(Habits.HandlerDropsExpired | Habits.HandlerStoresNote);
+
     private bool ChangesInCallback => Has(Habits.CallbackClearsOutbox | Habits.CallbackResetsCounter);
 
     private bool NestsEqualEvents =>
         Batching == Batching.PersistInCallback && Amounts.Zip(Amounts[1..]).Any(two => two.First == two.Second);
-
-    private bool SeesPendingEvents =>
-        Batching != Batching.PersistInCallback && Amounts.Length > 1 && Has(Habits.CallbackReadsTotal | Habits.CallbackClearsOutbox);
 
     // Such a callback is also the handler of the next event.
     private bool MixesInCallback => Batching == Batching.PersistInCallback && Amounts.Length > 1 && ChangesInCallback;
@@ -82,6 +84,8 @@ internal sealed record HabitualCommand(int[] Amounts, Applier Applier, Batching 
             // With an event that is applied but not yet stored, the snapshot would be wrong in any actor.
             if (Has(Habits.HandlerStoresNote) && (events is [] || Applier != Applier.BeforeRunCommand))
                 Save();
+            if (Applier == Applier.HandlerAtFirst)
+                Array.ForEach(events, Apply);
             if (events is [])
                 Reply();
             else if (Batching == Batching.PersistAll)
@@ -97,7 +101,7 @@ internal sealed record HabitualCommand(int[] Amounts, Applier Applier, Batching 
             wallet.Store(batch, OnStored);
             if (Applier == Applier.HandlerAfterPersist)
                 Array.ForEach(batch, Apply);
-            seen.Add(Applier == Applier.Callback ? "stored" : $"stored at {wallet.Purse.Total}");
+            seen.Add(Applier is Applier.Callback or Applier.LastCallback ? "stored" : $"stored at {wallet.Purse.Total}");
         }
 
         void OnStored(Spent spent)
@@ -105,6 +109,8 @@ internal sealed record HabitualCommand(int[] Amounts, Applier Applier, Batching 
             var isLast = ++stored == events.Length;
             if (Applier == Applier.Callback || (Applier == Applier.OnlyTheFormerCallback && !wallet.IsConverted))
                 Apply(spent);
+            if (Applier == Applier.LastCallback && isLast)
+                Array.ForEach(events, Apply);
             if (Has(Habits.CallbackReadsTotal))
                 seen.Add($"total {wallet.Purse.Total}");
             if (Has(Habits.CallbackClearsOutbox))

@@ -99,13 +99,100 @@ public sealed class MutableCommandSpec : EntitySpec
     }
 
     [Fact]
+    public async Task A_repeat_that_fills_a_private_field_should_count_once()
+    {
+        await RunAsync((till, turn) =>
+        {
+            till.Drawer.Note("first");
+            turn.Persist(new Noted("first"), _ => till.Reply());
+        });
+
+        Assert.Equal(1, await RunAsync((till, _) => till.Reply(till.Drawer.CountNotes())));
+    }
+
+    [Fact]
+    public async Task A_callback_that_drops_the_result_of_its_repeat_should_count_once()
+    {
+        await RunAsync((till, turn) => turn.Persist(new Rounded(5), rounded =>
+        {
+            till.Drawer.With(rounded);
+            till.Reply();
+        }));
+
+        Assert.Equal(105, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task Changes_beside_pending_writes_should_stay()
+    {
+        await RunAsync((till, turn) =>
+        {
+            turn.Persist(One, _ => till.Drawer.Tips += 1000);
+            till.DeferAsync("between", _ => till.Drawer.Tips += 10_000);
+            turn.Persist(One, _ =>
+            {
+                till.Drawer.Take(10);
+                turn.Persist(new PayIn("", 10), _ => till.Reply());
+            });
+            till.Tip();
+            till.Drawer.Tips += 100_000;
+        });
+
+        Assert.Equal(111_112, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task A_command_should_continue_from_the_result_of_a_TryChange()
+    {
+        await RunAsync((till, _) =>
+        {
+            till.Tip();
+            till.Reply();
+        });
+
+        Assert.Equal(101, await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply())));
+    }
+
+    [Fact]
+    public async Task A_snapshot_should_have_the_state_that_its_command_leaves()
+    {
+        await StoreAsync(Change(0));
+        await RestartAsync<Till>();
+
+        await SaveAndRestartAsync(balance: 11, (till, turn) =>
+        {
+            turn.Persist(One, _ => { });
+            till.Drawer.Tips += 10;
+            till.SaveAndReply("own");
+        });
+        await SaveAndRestartAsync(balance: 12, (till, turn) =>
+        {
+            till.Drawer.Take(1);
+            till.SaveAndReply("own");
+            turn.Persist(One, _ => { });
+        });
+        await SaveAndRestartAsync(balance: 113, (till, turn) => turn.Persist(One, _ =>
+        {
+            till.SaveAndReply("own");
+            till.Drawer.Tips += 100;
+        }));
+
+        async Task SaveAndRestartAsync(long balance, Action<Till, ICommandTurn> handler)
+        {
+            Assert.Null((await SaveAsync(handler) as SaveSnapshotFailure)?.Cause);
+            await RestartAsync<Till>();
+            Assert.Equal(balance, await BalanceAsync());
+        }
+    }
+
+    [Fact]
     public async Task A_snapshot_that_is_derived_from_a_repeat_should_not_be_stored()
     {
-        var reply = await Actor.Ask<ISnapshotResponse>(new Action<Till, ICommandTurn>((till, turn) => turn.Persist(One, _ =>
+        var reply = await SaveAsync((till, turn) => turn.Persist(One, _ =>
         {
             till.Drawer.Take(1);
             till.SaveAndReply(till.Drawer.Total);
-        })), Patience);
+        }));
 
         Assert.Matches("Remove that line", Assert.IsType<SaveSnapshotFailure>(reply).Cause.Message);
         Assert.Equal(1, await BalanceAsync());
@@ -149,15 +236,22 @@ public sealed class MutableCommandSpec : EntitySpec
 
     private Task<long> RunAsync(Action<Till, ICommandTurn> handler) => Actor.Ask<long>(handler, Patience);
 
+    private Task<ISnapshotResponse> SaveAsync(Action<Till, ICommandTurn> handler) => Actor.Ask<ISnapshotResponse>(handler, Patience);
+
+    private sealed record Noted(string Text);
+
+    private sealed record Rounded(long Amount);
+
     private sealed class Drawer
     {
         [NonSerialized]
         private int _visits;
         private readonly Dictionary<long, string> _labels = [];
         private string? _currency;
+        private List<string>? _notes;
         private (int Count, long Sum) _summed;
 
-        public List<long> Coins { get; } = [];
+        public List<long> Coins { get; init; } = [];
 
         public long Tips { get; set; }
 
@@ -171,6 +265,18 @@ public sealed class MutableCommandSpec : EntitySpec
 
         public void Take(long amount) => Coins.Add(LastAmount = IsClosed ? throw new InvalidOperationException("It is closed.") : amount);
 
+        public void Note(string text) => (_notes ??= []).Add(text);
+
+        public long CountNotes() => _notes?.Count ?? 0;
+
+        public Drawer With(Rounded rounded)
+        {
+            Coins.Add(rounded.Amount);
+            var next = (Drawer)MemberwiseClone();
+            next.Tips += 100;
+            return next;
+        }
+
         public string Label(long amount) => _labels[amount] = $"{amount} {_currency ??= "EUR"}";
     }
 
@@ -182,7 +288,10 @@ public sealed class MutableCommandSpec : EntitySpec
 
         public Drawer Drawer => State;
 
-        public void Reply() => Sender.Tell(State.Total + State.Tips);
+        protected override IEqualityComparer<Drawer> SnapshotComparer =>
+            EqualityComparer<Drawer>.Create((one, other) => (one!.Total, one.Tips) == (other!.Total, other.Tips));
+
+        public void Reply(long? value = null) => Sender.Tell(value ?? State.Total + State.Tips);
 
         public void Tip() => TryChange(new PayIn("", 100), () => { }, out _);
 
@@ -202,7 +311,7 @@ public sealed class MutableCommandSpec : EntitySpec
 
         protected override Drawer Apply(Drawer state, object operation)
         {
-            state.Tips += ((PayIn)operation).Amount;
+            state.Tips += operation is PayIn tip ? tip.Amount : 0;
             return state;
         }
 
@@ -212,7 +321,9 @@ public sealed class MutableCommandSpec : EntitySpec
         {
             if (formerEvent is PayIn paid)
                 state.Take(paid.Amount);
-            return state;
+            if (formerEvent is Noted noted)
+                state.Note(noted.Text);
+            return formerEvent is Rounded rounded ? state.With(rounded) : state;
         }
 
         protected override void OnMessage(object message)

@@ -109,15 +109,17 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     public TState ApplyFormer(TState state, object stored) =>
         actor.IsInSnapshot ? state : AddToReplay(state, actor.ApplyFormerEvent, stored);
 
-    /// <summary>Applies an event of the application as a replay will find it.</summary>
+    /// <summary>Applies an event of the application as a replay will find it, and leaves the given state unchanged.</summary>
     public TState ApplyEvent(TState state, object row, StateFold<TState>? prepared = null)
     {
-        (var stored, NextFold) = (row is Tagged tagged ? tagged.Payload : row, null);
+        NextFold = null;
 
         // An application that is known to change its state in place accepts copies, so it needs no rehearsal.
-        return ChangesInPlace ? actor.ApplyFormerEvent(prepared is null ? ObjectCopy.Of(state) : prepared.Copy, ObjectCopy.Of(stored))
-            : (prepared ?? Fold(state)).Add(actor.ApplyFormerEvent, stored);
+        return ChangesInPlace ? ApplyInPlace(prepared is null ? ObjectCopy.Of(state) : prepared.Copy, row)
+            : (prepared ?? Fold(state)).Add(actor.ApplyFormerEvent, PayloadOf(row));
     }
+
+    public TState ApplyInPlace(TState copy, object row) => actor.ApplyFormerEvent(copy, ObjectCopy.Of(PayloadOf(row)));
 
     public StateFold<TState> Fold(TState state)
     {
@@ -129,6 +131,8 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
             Warn($"cannot copy or compare the {type.Name} in its state. A change of it is applied repeatedly, and also after an abort.");
         return fold;
     }
+
+    private static object PayloadOf(object row) => row is Tagged tagged ? tagged.Payload : row;
 
     /// <summary>
     /// A snapshot may follow the recovery, before any trial has shown a change in place. A search after each event would be slow, so only

@@ -31,7 +31,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private readonly OwnEventChecks<TState> _ownEvents;
     private readonly CommandQueue<TState> _commands;
     private readonly HookBarrier _barrier;
-    private readonly CommandEvents<TState> _events;
+    private readonly EntityCode<TState> _code;
+    private readonly CommandState<TState> _visible;
     private readonly StoreRequests _requests;
     private readonly bool _appliesFormerEvents;
 
@@ -48,24 +49,24 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         : base(isOneJournal: true)
     {
         var adapters = new OperationAdapters(this, (ExtendedActorSystem)Context.System, Extension, Problems);
-        var code = new EntityCode<TState>(this, Wiring, Reports, adapters);
+        var code = _code = new EntityCode<TState>(this, Wiring, Reports, adapters);
         var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _core = new EntityCore<TState>(Role, code, initial);
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters);
         _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Reports);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
-        _events = new CommandEvents<TState>(_core, code, new(this, _core, code, Problems), OwnJournal, _ownEvents, Execute);
+        _visible = new CommandState<TState>(_core, code, new StateGuard<TState>(this, _core, code, Problems));
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
-        _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout), _events,
-            OwnJournal, Reports);
+        _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
+            new CommandEvents<TState>(_core, _visible, OwnJournal, _ownEvents, Execute), OwnJournal, Reports);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
-    protected TState State => _argument.IsSet ? _argument.State : _events.Expose();
+    protected TState State => _argument.IsSet ? _argument.State : _visible.Expose();
 
     /// <summary>
     /// Whether <see cref="Check"/> or <see cref="Apply"/> may change the state in place. Return false to save the copies of a large state
@@ -113,7 +114,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    private protected sealed override bool IsUnsettled => _events.IsUnsettled;
+    private protected sealed override bool IsUnsettled => _visible.IsUnsettled;
 
     bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
 
@@ -221,7 +222,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <returns>Whether the change is possible.</returns>
     protected bool TryChange(object operation, Action done, out string? reason)
     {
-        _events.Settle();
+        _visible.UndoRepeat();
         if (!_core.TryChange(operation, out var change, out reason))
             return false;
         if (change is null)
@@ -232,7 +233,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
         Store(change, () =>
         {
-            _events.Written(row: null);
+            _visible.Written(id: null, state => _code.BeginTrial(state).Apply(() => Read(change.Operation)));
             if (_hasHook)
                 Reports.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(Read(change.Operation))));
             done();
@@ -269,7 +270,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// The argument lacks the votes and ids. So it is stored only while the former class may run: see <see cref="SupportsFormerClass"/>.
     /// Afterwards the actor stores its own snapshot instead, which has <see cref="State"/> as the running handler or callback leaves it.
     /// </remarks>
-    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(_events.Correct(snapshot)));
+    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(_visible.Correct(snapshot)));
 
     /// <summary>Deletes events once a snapshot replaces them, and replies as Akka's method does.</summary>
     /// <remarks>
@@ -311,7 +312,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     protected sealed override void Prepare(TransactionId id, object operation) => _core.Prepare(Clock.Now, id, operation, Output);
 
     /// <summary>Makes a durable decision visible in <see cref="State"/>, and releases its keys.</summary>
-    protected sealed override void Finish(TransactionId id, object operation, Decision decision) => _core.Written(id);
+    protected sealed override void Finish(TransactionId id, object operation, Decision decision) => _visible.Written(id, apply: null);
 
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)

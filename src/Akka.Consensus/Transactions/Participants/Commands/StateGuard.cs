@@ -4,49 +4,60 @@ using static Akka.Consensus.Transactions.ApplicationCode;
 
 namespace Akka.Consensus.Transactions;
 
-/// <summary>A command can repeat an event before it is durable, or in its callback.</summary>
-internal enum StateChange { EarlyRepeat, LateRepeat, Other }
-
 /// <summary>
-/// Tells an exact repeat of an event from every other change of a mutable state, and warns of each. The copy and the imprint that an event
-/// needs anyway are made earlier, and show those changes.
+/// Finds the changes that the application makes in a mutable state, and tells an exact repeat of events from any other. The copy and the
+/// imprint that an event needs anyway are made earlier, and show those changes.
 /// </summary>
 internal sealed class StateGuard<TState>(IEntityActor<TState> actor, EntityCore<TState> core, EntityCode<TState> code,
     ParticipantProblems problems)
 {
-    // A read may have filled a cache in only one of them. So all properties of both are read, and an unfilled private field is ignored.
-    public static bool AreEqual(object? expected, object? actual) => TryGet(() =>
+    /// <summary>A read may have filled a cache in only one of them, so all properties of both are read first.</summary>
+    /// <param name="expected">The first state.</param>
+    /// <param name="actual">The second state.</param>
+    /// <param name="isLenient">Whether a private field that only the second has filled counts as a cache.</param>
+    public static bool AreEqual(object? expected, object? actual, bool isLenient = true) => TryGet(() =>
         !Compare(expected, actual).Any(m => m is { Part: not null, Copy: not null, MayBeCache: false })
-        && Compare(WithCaches(expected), WithCaches(actual)).All(m => m is { Part: null, MayBeCache: true }));
+        && Compare(WithCaches(expected), WithCaches(actual)).All(m => isLenient && m is { Part: null, MayBeCache: true }));
 
     public void Watch() => code.NextFold ??= code.Fold(core.State);
 
-    /// <summary>Ends the watch if the state has changed.</summary>
-    /// <param name="stored">The event of the running callback; null for none.</param>
-    /// <param name="added">The events that the command is about to store; null for none.</param>
-    /// <returns>Null if at most a cache has changed.</returns>
-    public (StateChange Change, TState Before)? Examine(object? stored, List<object>? added)
+    /// <returns>The watched state, if it has changed since; otherwise null. A change ends the watch.</returns>
+    public object? FindChange()
     {
         if (code.NextFold is not { Copy: var before } watch || watch.Original?.FindChange() is null)
             return null;
         code.NextFold = null;
-        if (AreEqual(before, core.State))
-            return null;
-        var change = stored is not null && AreEqual(Replay(before, [stored]), core.State) ? StateChange.LateRepeat
-            : added is not null && AreEqual(Replay(before, added), core.State) ? StateChange.EarlyRepeat
-            : core.IsWriting && AreEqual(core.Latest, core.State) ? StateChange.EarlyRepeat
-            : StateChange.Other;
-        problems.Report(actor.GetType().Name + (change == StateChange.Other
-            ? " changes its state in place. No event stores that change, and if it includes the effect of an event, that counts twice. "
-                + "Change the state only in ApplyFormerEvent, or mark a cache with [NonSerialized]."
-            : " applies an event to its state, as turn.Persist does too. The event counts once, but a callback that reads State after "
-                + "its own change sees it twice. Apply events only in ApplyFormerEvent."), degrades: false);
-        return (change, before);
+        return AreEqual(before, core.State, isLenient: false) ? null : before;
     }
 
-    /// <returns>Null if an event does not fit the state.</returns>
-    public object? Replay(TState state, List<object> events) =>
-        TryGet<object?>(() => events.Aggregate(state, (next, each) => code.ApplyEvent(next, each)));
+    /// <summary>Whether the state is exactly an earlier one with these events. If so, it warns.</summary>
+    /// <param name="before">The earlier state.</param>
+    /// <param name="events">The events.</param>
+    /// <param name="mayLackResult">Whether it is enough to have what the events change in place, without the returned state.</param>
+    public bool IsRepeat(TState before, IEnumerable<object> events, bool mayLackResult)
+    {
+        var copy = ObjectCopy.Of(before);
+        var result = TryGet<object?>(() => events.Aggregate(copy, code.ApplyInPlace));
+        var isRepeat = Explains(result) || (mayLackResult && !ReferenceEquals(result, copy) && Explains(copy));
+        if (isRepeat)
+        {
+            Warn("applies an event to its state, as turn.Persist does too. The event counts once, but a callback that reads State after "
+                + "its own change sees it twice. Apply events only in ApplyFormerEvent.");
+        }
+
+        return isRepeat;
+
+        bool Explains(object? expected) => AreEqual(expected, core.State) && !AreEqual(expected, before);
+    }
+
+    public void WarnOfChange(TState before)
+    {
+        if (!AreEqual(before, core.State))
+        {
+            Warn("changes its state in place. No event stores that change, so it can be lost. If it includes the effect of an event, that "
+                + "counts twice. Change the state only in ApplyFormerEvent, or mark a cache with [NonSerialized].");
+        }
+    }
 
     private static IEnumerable<ObjectComparison.Mismatch> Compare(object? expected, object? actual) =>
         ObjectComparison.FindMismatches(expected, actual, ObjectComparison.Scope.State);
@@ -57,4 +68,6 @@ internal sealed class StateGuard<TState>(IEntityActor<TState> actor, EntityCore<
         _ = new MemberUsage(copy, fillsCaches: true);
         return copy;
     }
+
+    private void Warn(string problem) => problems.Report($"{actor.GetType().Name} {problem}", degrades: false);
 }
