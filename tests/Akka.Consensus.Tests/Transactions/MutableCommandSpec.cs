@@ -202,14 +202,40 @@ public sealed class MutableCommandSpec : EntitySpec
     [Fact]
     public async Task A_change_that_a_later_event_cannot_follow_should_lose_no_event()
     {
-        var total = await RunAsync((till, turn) => turn.PersistAll<object>(["noted", One], stored =>
+        var total = await RunAsync((till, turn) =>
         {
-            till.Drawer.IsClosed = stored is "noted";
-            if (stored is PayIn)
-                till.Reply();
+            turn.Persist(One, _ => till.Drawer.Tips += 100);
+            till.Drawer.Take(10);
+            turn.Persist(new PayIn("", 10), _ => till.Reply());
+            till.Drawer.IsClosed = true;
+        });
+
+        Assert.Equal(111, total);
+    }
+
+    [Fact]
+    public async Task An_event_that_cannot_be_applied_twice_should_be_stored_after_its_repeat()
+    {
+        var total = await RunAsync((till, turn) =>
+        {
+            till.Drawer.Close();
+            if (Record.Exception(() => turn.Persist("closed", _ => till.Reply())) is not null)
+                till.Reply(-1);
+        });
+
+        Assert.Equal((1, 1), (total, Node.CountEvents(Id)));
+    }
+
+    [Fact]
+    public async Task A_private_field_that_is_filled_beside_an_event_without_an_effect_should_stay()
+    {
+        await RunAsync((till, turn) => turn.Persist("noted", _ =>
+        {
+            till.Drawer.Note("first");
+            till.Reply();
         }));
 
-        Assert.Equal(1, total);
+        Assert.Equal(1, await RunAsync((till, _) => till.Reply(till.Drawer.CountNotes())));
     }
 
     [Fact]
@@ -264,6 +290,12 @@ public sealed class MutableCommandSpec : EntitySpec
         public long Total => (_summed = _summed.Count == Coins.Count ? _summed : (Coins.Count, Coins.Sum())).Sum;
 
         public void Take(long amount) => Coins.Add(LastAmount = IsClosed ? throw new InvalidOperationException("It is closed.") : amount);
+
+        public void Close()
+        {
+            Take(1);
+            IsClosed = true;
+        }
 
         public void Note(string text) => (_notes ??= []).Add(text);
 
@@ -321,6 +353,8 @@ public sealed class MutableCommandSpec : EntitySpec
         {
             if (formerEvent is PayIn paid)
                 state.Take(paid.Amount);
+            if (formerEvent is "closed")
+                state.Close();
             if (formerEvent is Noted noted)
                 state.Note(noted.Text);
             return formerEvent is Rounded rounded ? state.With(rounded) : state;
