@@ -36,14 +36,8 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, CommandStat
         {
             state.EventWritten();
             checks.CommandEventWritten();
-            try
-            {
-                state.Run(() => stored((TEvent)row));
-            }
-            finally
-            {
-                afterCallback(); // a supervisor may resume the actor
-            }
+            state.Run(() => stored((TEvent)row));
+            afterCallback(); // not after an exception, because a snapshot could then keep half of a change
         });
         checks.FindOverlookedPersist(core.State);
     }
