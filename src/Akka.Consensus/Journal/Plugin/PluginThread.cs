@@ -37,8 +37,9 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
     /// <summary>The plugin may have stopped with its ActorSystem, so a pending request gets no answer.</summary>
     public override void Close()
     {
-        _closing.TrySetResult();
-        base.Close();
+        // A second call would wait in vain for the stopped thread, and a released seat would keep its connections meanwhile.
+        if (_closing.TrySetResult())
+            base.Close();
     }
 
     /// <summary>Each request has its own receiver, so that a late answer is never taken for that of the next request.</summary>
