@@ -29,7 +29,12 @@ internal sealed class PostgresDatabase
     public string Name { get; }
 
     /// <summary>The journal plugin's connection string. It turns on <c>synchronous_commit</c>, whatever the server's default is.</summary>
-    public string JournalConnectionString => With(c => c["Options"] = $"{c["Options"]} {JournalOptions}".TrimStart());
+    /// <remarks>A table keeps its connection until that fails. A pool would return it, although it leads to a former primary.</remarks>
+    public string JournalConnectionString => With(c =>
+    {
+        c["Pooling"] = false;
+        c["Options"] = $"{c["Options"]} {JournalOptions}".TrimStart();
+    });
 
     /// <summary>Parses a connection string.</summary>
     /// <param name="connectionString">The connection string.</param>
