@@ -120,6 +120,16 @@ internal class PostgresPair
         Set("primary_conninfo", "", PrimaryPort);
     }
 
+    /// <summary>Makes the primary read-only, and promotes the standby. The former primary keeps running, with its connections.</summary>
+    public void SwitchOver()
+    {
+        Set("default_transaction_read_only", "on", PrimaryPort);
+        Until("SELECT current_setting('transaction_read_only') = 'on'");
+        Until("SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_xid IS NOT NULL");
+        UntilReplicated();
+        Promote();
+    }
+
     /// <summary>Restarts the former primary as a standby that follows no server, and so keeps showing its own last rows.</summary>
     public void DemoteFormerPrimary()
     {

@@ -11,8 +11,8 @@ internal sealed class TcpProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener;
     private readonly CancellationTokenSource _end = new();
-    private readonly int _target;
     private Task _accepting;
+    private volatile int _target;
     private volatile bool _isBlackhole;
     private volatile int _opened;
     private volatile int _frozen;
@@ -50,6 +50,9 @@ internal sealed class TcpProxy : IAsyncDisposable
     /// connections work.
     /// </summary>
     public void FreezeOpen() => _frozen = _opened;
+
+    /// <summary>Sends new connections to another port, as a name does that has changed. Open ones stay.</summary>
+    public void Redirect(int target) => _target = target;
 
     /// <summary>Refuses new connections, as the port of a process that has ended does. Open ones stay.</summary>
     public void Refuse() => _listener.Stop();

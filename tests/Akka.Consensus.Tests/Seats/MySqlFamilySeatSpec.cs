@@ -65,6 +65,32 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
         Assert.Equal(0L, Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%/whole'"));
     }
 
+    [Fact]
+    public async Task A_seat_should_leave_the_connections_of_a_read_only_server()
+    {
+        var replica = await StartAsync();
+        var token = await replica.TokenAsync();
+
+        MakeOpenConnectionsReadOnly();
+
+        Assert.True(await replica.TokenAsync() > token);
+    }
+
+    [Fact]
+    public async Task The_store_plugin_should_leave_the_connections_of_a_read_only_server()
+    {
+        await (await StartAsync()).DisposeAsync();
+        Execute("TRUNCATE journal; TRUNCATE snapshot");
+        Configuration.Config tables = "akka.persistence { journal.sql.auto-initialize = off, snapshot-store.sql.auto-initialize = off }";
+        await using var voter = new SoleVoter(Path.Combine(Folder, "voter"), "journal.store = plugin",
+            further: tables.WithFallback(PluginVoterSpec.Plugins(Provider, Connection)));
+        await voter.LockOnceAsync();
+
+        MakeOpenConnectionsReadOnly();
+
+        Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("key", "first").WaitAsync(Patience));
+    }
+
     public override async Task DisposeAsync()
     {
         await base.DisposeAsync();
@@ -91,6 +117,14 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
         Assert.True(store.Snapshots.Load("other", NoLogger.Instance) is { IsWhole: true }, "The snapshot was cut off.");
         return Done.Instance;
     });
+
+    /// <summary>They get the error of <c>read_only</c>, as if they led to a former primary. Later connections can write.</summary>
+    private void MakeOpenConnectionsReadOnly() => Execute($"""
+        CREATE TRIGGER former_primary BEFORE INSERT ON journal FOR EACH ROW
+        IF CONNECTION_ID() <= {Execute("SELECT max(id) FROM information_schema.processlist")} THEN
+          SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1290, MESSAGE_TEXT = 'The server is running with the --read-only option';
+        END IF
+        """);
 
     /// <summary>Leaves empty tables with these columns, on a server that is not strict.</summary>
     private async Task ShortenAsync(string message, string snapshot)

@@ -42,6 +42,8 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
             _ = new BorrowedNode(system, consensus, borrowed, loan);
         }
 
+        if (!Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId))
+            keeper.Plugins.CloseIdleConnections();
         LogLoss(keeper.RecordedLoss);
         var wasFailing = _failure.IsReported;
         if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))

@@ -75,11 +75,11 @@ internal sealed class SeatPlugins : IDisposable
     /// <exception cref="JournalException">A database could lose a vote.</exception>
     public void Prepare()
     {
-        Database.RequireDurable();
-        _snapshotDatabase.RequireDurable();
         var own = PluginSections.Own;
         Add(_journal, Database, own.JournalId);
         Add(_snapshots, _snapshotDatabase, own.SnapshotsId);
+        Database.RequireDurable();
+        _snapshotDatabase.RequireDurable();
         EnsureTable(_journal, Database.RequireUniqueIndex, () => CreateTables(own.JournalId, Database.Owner,
             plugins => plugins.JournalFor(own.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#")));
         EnsureTable(_snapshots, RequireSnapshotTable, () => CreateTables(own.SnapshotsId, _snapshotDatabase.Owner,
@@ -98,11 +98,21 @@ internal sealed class SeatPlugins : IDisposable
 
     /// <summary>Starts a thread that uses the journal plugin. Close it before this is disposed.</summary>
     public PluginEvents OpenEvents(string thread) =>
-        new(new PluginThread(thread, _system, Plugins.JournalFor(PluginSections.Own.JournalId)), _prefix);
+        new(new PluginThread(thread, _system, Plugins.JournalFor(PluginSections.Own.JournalId)) { Pool = Database.Pool }, _prefix);
 
     /// <summary>The same for the snapshot plugin.</summary>
-    public PluginSnapshots OpenSnapshots() =>
-        new(new PluginThread(ISnapshotTable.ThreadName, _system, Plugins.SnapshotStoreFor(PluginSections.Own.SnapshotsId)), _prefix);
+    public PluginSnapshots OpenSnapshots()
+    {
+        var plugin = Plugins.SnapshotStoreFor(PluginSections.Own.SnapshotsId);
+        return new(new PluginThread(ISnapshotTable.ThreadName, _system, plugin) { Pool = _snapshotDatabase.Pool }, _prefix);
+    }
+
+    /// <summary>Closes the plugins' connections once they are idle. A voter must not, because it may not get another one.</summary>
+    public void CloseIdleConnections()
+    {
+        Database.Pool.ClearOwnIfIdle();
+        _snapshotDatabase.Pool.ClearOwnIfIdle();
+    }
 
     /// <summary>Executes a statement that the plugins cannot express. Call <see cref="Prepare"/> first.</summary>
     /// <exception cref="IOException">It has failed.</exception>
@@ -123,6 +133,8 @@ internal sealed class SeatPlugins : IDisposable
     {
         _journalTable?.Dispose();
         _snapshotTable?.Dispose();
+        Database.Pool.ClearOwn();
+        _snapshotDatabase.Pool.ClearOwn();
         _ = _system.Terminate();
     }
 

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Text.RegularExpressions;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal.Postgres;
 
@@ -9,7 +8,9 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <param name="connector">Reaches the database.</param>
 /// <param name="connectionString">Null for the application's <c>DataOptions</c>.</param>
 /// <param name="statement">The SQL.</param>
-internal sealed partial class DirectTable(PluginConnector connector, string? connectionString, CheckStatement statement) : IDisposable
+/// <param name="pool">The plugin's pool.</param>
+internal sealed class DirectTable(PluginConnector connector, string? connectionString, CheckStatement statement, PluginPool pool)
+    : IDisposable
 {
     private const int ReadSeconds = 10;
 
@@ -24,7 +25,11 @@ internal sealed partial class DirectTable(PluginConnector connector, string? con
     private CommitWatch? _commits;
     private bool _prepares;
     private bool _isLastOfPool;
+    private bool _hasFailed;
     private bool _isDisposed;
+
+    /// <summary>Whether the connection comes from the plugin's pool.</summary>
+    public bool UsesPool { get; init; }
 
     /// <summary>Whether the connection stays open, so that a server without a free one does not end a hold.</summary>
     public bool KeepsConnection { get; init; }
@@ -49,8 +54,14 @@ internal sealed partial class DirectTable(PluginConnector connector, string? con
             }
             catch (Exception failure) when (failure is not IOException { InnerException: not null })
             {
-                check.IsDenied = check.Update is not null && _lease is not null && IsDenial(failure);
-                throw connector.Explain(failure);
+                var denial = check.Update is not null && _lease is not null ? DatabaseErrors.FindDenial(failure) : null;
+                (check.IsDenied, _hasFailed) = (denial is not null, true);
+
+                // Our pool does not reset a connection, and MySQL's drivers would leave the failed transaction open.
+                if (UsesPool && _lease is not null)
+                    pool.ClearOwn();
+                Close();
+                throw Explain(failure, denial);
             }
             finally
             {
@@ -70,18 +81,26 @@ internal sealed partial class DirectTable(PluginConnector connector, string? con
         }
     }
 
-    /// <summary>PostgreSQL's codes for a missing right, a publication that forbids updates, and the exception of a trigger.</summary>
-    private static bool IsDenial(Exception failure) => failure is DbException { SqlState: "42501" or "42P10" or "P0001" };
-
-    /// <summary>The plugin shares the pool of the application's <c>DataOptions</c>, and needs a connection too.</summary>
-    [GeneratedRegex(@"Max(imum)? ?Pool ?Size\s*=\s*1\s*(;|$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex PoolOfOne();
+    private IOException Explain(Exception failure, string? denial)
+    {
+        var message = connector.Explain(failure).Message;
+        if (denial is not null)
+            return new IOException($"{message} {denial}", failure);
+        return new IOException(UsesPool ? pool.NoteFailure(failure, message) : message, failure);
+    }
 
     private PluginConnector.Lease Open()
     {
         var lease = connector.Open(connectionString);
         (_lease, _commits, _prepares) = (lease, null, false);
-        _isLastOfPool = connectionString is null && PoolOfOne().IsMatch(lease.Connection.ConnectionString);
+
+        // The plugin shares the pool of the application's DataOptions, and needs a connection too.
+        _isLastOfPool = connectionString is null && PluginPool.HasOneConnection(lease.Connection.ConnectionString);
+
+        // The name may lead to another server now. The plugin must follow, even if the former primary still answers its reads.
+        if (_hasFailed && !UsesPool)
+            pool.ClearOwn();
+        _hasFailed = false;
         var type = lease.Connection.GetType();
         if (type.Name != "NpgsqlConnection")
             return lease;
@@ -129,6 +148,8 @@ internal sealed partial class DirectTable(PluginConnector connector, string? con
         (var lease, _lease) = (_lease, null);
         try
         {
+            if (UsesPool)
+                pool.NoteUse();
             lease?.Dispose();
         }
         catch (Exception broken) when (broken is DbException or IOException)

@@ -5,7 +5,7 @@ using Akka.Configuration;
 
 namespace Akka.Consensus.Journal.Plugin;
 
-/// <summary>Connects to a plugin's database as Akka.Persistence.Sql does: through linq2db. Immutable.</summary>
+/// <summary>Connects to a plugin's database as Akka.Persistence.Sql does: through linq2db. Thread-safe.</summary>
 /// <remarks>Both are loaded by name, so that only the applications that use them need them.</remarks>
 internal sealed class PluginConnector
 {
@@ -13,6 +13,9 @@ internal sealed class PluginConnector
         | BindingFlags.DoNotWrapExceptions;
 
     private readonly object? _dataOptions;
+
+    // The type of the driver's connections; null until one was opened.
+    private volatile Type? _driver;
 
     /// <param name="plugin">The plugin's own section.</param>
     /// <param name="setup">May contain <c>DataOptions</c>, which replace the section's connection string.</param>
@@ -75,7 +78,9 @@ internal sealed class PluginConnector
             // linq2db 5 has only the property.
             var open = type.GetMethod("OpenDbConnection", Type.EmptyTypes) ?? type.GetProperty("Connection")?.GetMethod
                 ?? throw new MissingMethodException(type.Name, "OpenDbConnection");
-            return new Lease((DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!, owner);
+            var connection = (DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!;
+            _driver = connection.GetType();
+            return new Lease(connection, owner);
         }
         catch (Exception failure) when (failure is not ConsensusConfigurationException)
         {
@@ -91,6 +96,44 @@ internal sealed class PluginConnector
 
     public IOException Explain(Exception cause) =>
         new($"The database of {Owner} cannot be used ({ConnectionMistakes.WordsOf(cause)}).", cause);
+
+    /// <summary>Closes the pooled connections of a connection string that was opened before. It neither connects nor throws.</summary>
+    public void ClearPool(string connectionString) => TryClear(() =>
+    {
+        using var connection = (DbConnection)Activator.CreateInstance(_driver!, connectionString)!;
+        ClearPoolOf(connection);
+    });
+
+    /// <summary>The same for the application's pool. With <c>DataOptions</c>, only a connection tells which pool that is.</summary>
+    public void ClearPoolOfApplication() => TryClear(() =>
+    {
+        using var lease = Open(ConnectionString);
+        ClearPoolOf(lease.Connection);
+    });
+
+    /// <summary>The pool stays as it is if the server is away, or the driver differs. The next failed write tries again.</summary>
+    private static void TryClear(Action clear)
+    {
+        try
+        {
+            clear();
+        }
+        catch (Exception failure) when (failure is IOException or DbException or ConsensusConfigurationException
+            or TargetInvocationException or MemberAccessException)
+        {
+        }
+    }
+
+    /// <summary>Each driver has this static method, but Npgsql's does not find the pool of a data source.</summary>
+    private static void ClearPoolOf(DbConnection connection)
+    {
+        var type = connection.GetType();
+        var source = type.GetProperty("NpgsqlDataSource", Direct)?.GetValue(connection);
+        if (source?.GetType().GetMethod("Clear", Direct, Type.EmptyTypes) is { } clear)
+            clear.Invoke(source, []);
+        else
+            type.GetMethod("ClearPool", [type])?.Invoke(null, [connection]);
+    }
 
     /// <summary>Builds <c>DataOptions</c> by the same call as the plugin, so that it works with the same versions of linq2db.</summary>
     private object OptionsFor(string connectionString)

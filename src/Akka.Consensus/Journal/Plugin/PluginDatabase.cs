@@ -19,8 +19,17 @@ internal sealed class PluginDatabase
     private readonly PluginDialect? _dialect;
     private readonly bool _assumeDurable;
 
-    private PluginDatabase(PluginConnector connector, bool assumeDurable) =>
+    // The connection string of the voter's own pool on a server; null while it has none.
+    private volatile string? _own;
+
+    private PluginDatabase(PluginConnector connector, bool assumeDurable)
+    {
         (_connector, _dialect, _assumeDurable) = (connector, PluginDialect.Find(connector.Provider), assumeDurable);
+        Pool = new PluginPool(connector, own: null);
+    }
+
+    /// <summary>The pool of the voter's plugin. It is the application's until <see cref="VoterConnectionString"/> creates one.</summary>
+    public PluginPool Pool { get; private set; }
 
     /// <inheritdoc cref="PluginConnector.Owner"/>
     public string Owner => _connector.Owner;
@@ -98,24 +107,31 @@ internal sealed class PluginDatabase
     /// <param name="serializer">The plugin's serializer of bytes.</param>
     public DirectTable OpenTable(string prefix, bool keepsConnection, Akka.Serialization.Serializer serializer)
     {
-        // A pooled connection could be the last one of a small pool, or return to a former primary.
-        var own = _connector.ConnectionString is { } given ? $"{Dialect.Adapt(given)};{Dialect.VoterPool};Pooling=false" : null;
-        return new DirectTable(_connector, own, new CheckStatement(Dialect, Names, prefix))
+        // A connection that is kept must not take one of the few in the pool.
+        var unpooled = _connector.ConnectionString is { } given ? $"{Dialect.Adapt(given)};{Dialect.VoterPool};Pooling=false" : null;
+        var own = keepsConnection ? unpooled : _own ?? unpooled;
+        return new DirectTable(_connector, own, new CheckStatement(Dialect, Names, prefix), Pool)
         {
+            UsesPool = own is null || own == _own,
             KeepsConnection = keepsConnection,
             Deserialize = serializer.FromBinary<byte[]>,
         };
     }
 
     /// <summary>The connection string for the voter's own plugins, which has a pool of its own; null with <c>DataOptions</c>.</summary>
+    /// <remarks>The other methods use that pool from now on, so that they leave no connection in the application's.</remarks>
     public string? VoterConnectionString()
     {
         if (_connector.ConnectionString is not { } given)
             return null;
 
         // Of two values for a key, each driver takes the last.
-        var plain = $"{Dialect.Adapt(given)};{Dialect.VoterPool}";
-        return _connector.Use(plain, _ => Dialect.GuardedConnection(plain)) is { } guarded && Accepts(guarded) ? guarded : plain;
+        var plain = $"{Dialect.Adapt(given)};{Dialect.VoterPool}{(PluginPool.HasOneConnection(given) ? "" : Dialect.PoolLimit)}";
+        var guarded = _connector.Use($"{plain};Pooling=false", _ => Dialect.GuardedConnection(plain));
+        var own = guarded is not null && Accepts(guarded) ? guarded : plain;
+        if (Dialect is not SqliteDialect)
+            (_own, Pool) = (own, new PluginPool(_connector, own));
+        return own;
     }
 
     /// <inheritdoc cref="PluginDialect.FindLossRisk"/>
@@ -162,5 +178,5 @@ internal sealed class PluginDatabase
     }
 
     private T Use<T>(Func<DbConnection, T> use) =>
-        _connector.Use(_connector.ConnectionString is { } given ? Dialect.Adapt(given) + Dialect.CheckSuffix : null, use);
+        _connector.Use(_own ?? (_connector.ConnectionString is { } given ? Dialect.Adapt(given) + Dialect.CheckSuffix : null), use);
 }

@@ -14,7 +14,11 @@ internal abstract class PluginDialect
     /// <summary>Connection settings that give the voter a pool of its own, without idle connections or a reset for each use.</summary>
     public abstract string VoterPool { get; }
 
-    /// <summary>Follows the connection string for the statements of <see cref="PluginDatabase"/>.</summary>
+    /// <summary>Limits that pool to two connections, so that a snapshot or a change of the seats need not delay a vote.</summary>
+    /// <remarks>No statement waits for a connection while it has one, so the limit cannot cause a deadlock.</remarks>
+    public virtual string PoolLimit => ";Max Pool Size=2";
+
+    /// <summary>Follows the connection string for the statements of <see cref="PluginDatabase"/> that do not use that pool.</summary>
     public virtual string CheckSuffix => "";
 
     /// <summary>An expression that is 1 for <see cref="Core.Seats.CheckRows.HasStandby"/>, where a cancelled commit succeeds.</summary>

@@ -27,7 +27,7 @@ internal sealed class PluginEvents(PluginThread thread, string prefix)
 
         // Without the cause, whose type might be taken for damage. If there is damage, the replay after the restart finds it.
         if (((answer as WriteMessageFailure)?.Cause ?? (answer as WriteMessageRejected)?.Cause) is { } cause)
-            throw new IOException(cause.Message);
+            throw new IOException(thread.NoteFailure(cause));
         if (answer is not WriteMessageSuccess)
             throw new IOException("The persistence plugin rejected the write.");
     }
@@ -48,7 +48,7 @@ internal sealed class PluginEvents(PluginThread thread, string prefix)
     public void Delete(string persistenceId, long upTo)
     {
         if (thread.Ask(answers => new DeleteMessagesTo(prefix + persistenceId, upTo, answers), _ => true) is [DeleteMessagesFailure failed])
-            throw new IOException(failed.Cause.Message, failed.Cause);
+            throw new IOException(thread.NoteFailure(failed.Cause), failed.Cause);
     }
 
     // The writer's id is passed on for the replay filter of the voter's own plugin.
@@ -62,6 +62,8 @@ internal sealed class PluginEvents(PluginThread thread, string prefix)
     {
         var replayed = thread.Ask(answers => new ReplayMessages(from, to, max, prefix + persistenceId, answers),
             answer => answer is RecoverySuccess or ReplayMessagesFailure);
-        return replayed[^1] is ReplayMessagesFailure failed ? throw new IOException(failed.Cause.Message, failed.Cause) : replayed;
+        return replayed[^1] is ReplayMessagesFailure { Cause: var cause }
+            ? throw new IOException(thread.NoteFailure(cause), cause)
+            : replayed;
     }
 }

@@ -15,7 +15,7 @@ internal sealed class PluginSnapshots(PluginThread thread, string prefix)
     {
         var answer = Ask(new LoadSnapshot(prefix + persistenceId, SnapshotSelectionCriteria.Latest, upTo));
         return answer is LoadSnapshotFailed failed
-            ? throw new IOException(failed.Cause.Message, failed.Cause)
+            ? throw new IOException(thread.NoteFailure(failed.Cause), failed.Cause)
             : ((LoadSnapshotResult)answer).Snapshot;
     }
 
@@ -23,7 +23,7 @@ internal sealed class PluginSnapshots(PluginThread thread, string prefix)
     {
         var saved = Ask(new SaveSnapshot(new SnapshotMetadata(prefix + persistenceId, number, DateTime.UtcNow), payload));
         if (saved is not SaveSnapshotSuccess)
-            throw new IOException((saved as SaveSnapshotFailure)?.Cause.Message);
+            throw new IOException(saved is SaveSnapshotFailure failed ? thread.NoteFailure(failed.Cause) : null);
     }
 
     /// <summary>Ignores a failure.</summary>
@@ -33,7 +33,7 @@ internal sealed class PluginSnapshots(PluginThread thread, string prefix)
     public void DeleteBelow(string persistenceId, long number)
     {
         if (Ask(new DeleteSnapshots(prefix + persistenceId, new SnapshotSelectionCriteria(number - 1))) is DeleteSnapshotsFailure failed)
-            throw new IOException(failed.Cause.Message, failed.Cause);
+            throw new IOException(thread.NoteFailure(failed.Cause), failed.Cause);
     }
 
     private object Ask(object request) => thread.Ask(_ => request, _ => true)[0];

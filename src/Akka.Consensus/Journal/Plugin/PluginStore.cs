@@ -36,11 +36,14 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         system.Settings.InjectTopLevelFallback(Copy(settings.JournalPluginId, own.JournalId)
             .WithFallback(Copy(settings.SnapshotPluginId, own.SnapshotsId)));
         var prefix = $"{PluginDatabase.Prefix}{settings.Voter}/";
-        var events = _events =
-            new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)), prefix);
+
+        // This store shares the application's pools. Pools of its own would need connections that the server may not have left.
+        var (database, snapshots) = (DatabaseOf(settings.JournalPluginId), DatabaseOf(settings.SnapshotPluginId));
+        var events = _events = new PluginEvents(
+            new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)) { Pool = database.Pool }, prefix);
         _latest = new PluginSnapshots(
-            new PluginThread(ISnapshotTable.ThreadName, system, plugins.SnapshotStoreFor(own.SnapshotsId)), prefix);
-        var database = PluginDatabase.Of(config.GetConfig(settings.JournalPluginId), system.Settings.Setup);
+            new PluginThread(ISnapshotTable.ThreadName, system, plugins.SnapshotStoreFor(own.SnapshotsId)) { Pool = snapshots.Pool },
+            prefix);
         if (database.ShowsCancelledCommits)
             _direct = database.OpenTable(prefix, keepsConnection: true, system.Serialization.FindSerializerForType(typeof(byte[])));
         var (format, journal) = (_format, new PluginJournal(new CommitTimes(), database.ShowsCancelledCommits));
@@ -55,6 +58,8 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         _rows = new VoterRows(events, runner, journal);
         _journal = new PluginJournalTable(_rows, format);
         _snapshots = new PluginSnapshotTable(_latest, system, format, _owner.Upgrade);
+
+        PluginDatabase DatabaseOf(string id) => PluginDatabase.Of(config.GetConfig(id), system.Settings.Setup);
 
         // The application may never start its own instances, and then nothing else would create the tables.
         Config Copy(string from, string to) =>

@@ -14,6 +14,9 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
 
     private readonly TaskCompletionSource _closing = new();
 
+    /// <summary>The plugin's connections; null if the thread is not a voter's.</summary>
+    public PluginPool? Pool { get; init; }
+
     /// <summary>Sends a request, and blocks until its last answer.</summary>
     /// <param name="request">Creates the request, given the receiver of the answers.</param>
     /// <param name="isLast">Whether an answer ends the request. Called on a thread of the plugin.</param>
@@ -25,11 +28,16 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
         ObjectDisposedException.ThrowIf(_closing.Task.IsCompleted, this);
         var answers = new Answers(system.Provider, isLast);
         plugin.Tell(request(answers), answers);
-        if (Task.WaitAny([answers.All, _closing.Task], Patience) == 0)
+        var isAnswered = Task.WaitAny([answers.All, _closing.Task], Patience) == 0;
+        Pool?.NoteUse();
+        if (isAnswered)
             return answers.All.Result;
         ObjectDisposedException.ThrowIf(_closing.Task.IsCompleted, this);
         throw new TimeoutException($"The persistence plugin {plugin.Path.Name} did not respond.");
     }
+
+    /// <inheritdoc cref="PluginPool.NoteFailure"/>
+    public string NoteFailure(Exception cause) => Pool?.NoteFailure(cause, cause.Message) ?? cause.Message;
 
     /// <returns>False if the thread is closed in the meantime.</returns>
     public bool TrySleep(TimeSpan length) => !_closing.Task.Wait(length);

@@ -11,6 +11,8 @@ internal sealed class SqliteDialect : PluginDialect
     // The driver has a pool for each spelling of a connection string.
     public override string VoterPool => "";
 
+    public override string PoolLimit => "";
+
     // A pooled connection would keep the file open.
     public override string CheckSuffix => ";Pooling=false";
 

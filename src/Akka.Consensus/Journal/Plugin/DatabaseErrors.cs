@@ -1,0 +1,36 @@
+using System.Data.Common;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>Interprets the errors of PostgreSQL, MySQL, MariaDB and SQL Server, without a reference to their drivers.</summary>
+internal static class DatabaseErrors
+{
+    // Both drivers of MySQL use this name.
+    private const string MySql = "MySqlException";
+    private const string SqlServer = "SqlException";
+
+    /// <summary>Whether a server has refused a write because it is read-only. The plugin may have wrapped the driver's exception.</summary>
+    public static bool IsReadOnly(Exception? failure) => failure switch
+    {
+        null => false,
+        AggregateException several => several.InnerExceptions.Any(IsReadOnly),
+        DbException { SqlState: "25006" } => true,
+
+        // MySQL's numbers are for read_only, a read-only transaction, and three forms of innodb_read_only.
+        _ => CodeOf(failure) is (MySql, 1290 or 1792 or 1036 or 1836 or 1874) or (SqlServer, 3906) || IsReadOnly(failure.InnerException),
+    };
+
+    /// <summary>Which rule of a table has forbidden an update, as a sentence; null for any other failure.</summary>
+    /// <remarks>PostgreSQL names a publication only in the error's detail, which Npgsql hides.</remarks>
+    public static string? FindDenial(Exception failure) => ((failure as DbException)?.SqlState, CodeOf(failure)) switch
+    {
+        ("42P10", _) => "A publication of the table has a row filter or a column list that forbids updates.",
+        ("55000", _) => "A publication includes the table's updates, but the table has no replica identity.",
+        ("42501", _) or (_, (MySql, 1142 or 1143) or (SqlServer, 229 or 230)) => "The user lacks a right on the table, probably UPDATE.",
+        ("P0001", _) or (_, (MySql, 1644) or (SqlServer, 3609)) => "A trigger of the table refuses updates.",
+        _ => null,
+    };
+
+    private static (string Driver, int? Number) CodeOf(Exception failure) =>
+        (failure.GetType().Name, failure is DbException ? failure.GetType().GetProperty("Number")?.GetValue(failure) as int? : null);
+}
