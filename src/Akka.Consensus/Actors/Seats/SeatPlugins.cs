@@ -123,7 +123,7 @@ internal sealed class SeatPlugins : IDisposable
         else if (statement is RequireIndex)
             RequireIndex();
         else
-            (statement is CheckSnapshots ? _snapshotTable : _journalTable)!.Execute((CheckRows)statement);
+            Check((CheckRows)statement);
     }
 
     /// <summary>Writes to the standard output, as Akka does while an application's loggers do not run.</summary>
@@ -167,6 +167,20 @@ internal sealed class SeatPlugins : IDisposable
             }
 
             require();
+        }
+    }
+
+    private void Check(CheckRows check)
+    {
+        try
+        {
+            (check is CheckSnapshots ? _snapshotTable : _journalTable)!.Execute(check);
+        }
+        catch (IOException denial) when (check.IsDenied)
+        {
+            throw new IOException($"{denial.Message} Seats must update their rows. Allow that, or give the seats tables of their own in "
+                + "another database, with akka.consensus.journal.journal-plugin-id and snapshot-plugin-id. To keep the state of an "
+                + "existing group, allow updates until you have taken a backup, and set akka.consensus.seats.restore-from.", denial);
         }
     }
 
