@@ -67,6 +67,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether the seats' PostgreSQL server has a synchronous standby, and is behind PgBouncer.</summary>
     public bool HasStandby { get; init; }
 
+    /// <summary>Whether PgBouncer leaves each connection on its server, so that it acts like a name that can change.</summary>
+    public bool PoolsSessions { get; init; }
+
     /// <summary>The PostgreSQL database of the seats.</summary>
     public string DatabaseName { get; init; } = "postgres";
 

@@ -26,7 +26,7 @@ internal sealed class Deployment : IAsyncDisposable
         if (layout.UsesSqlite)
             Sqlite = new SqliteFile(folder);
         else if (layout.HasStandby)
-            ReplicatedDatabase = new ReplicatedDatabase(folder);
+            ReplicatedDatabase = new ReplicatedDatabase(folder, layout.PoolsSessions);
         else if (layout.HasBank || layout.HasSeats)
             Database = new Database(folder, layout);
         if (layout.HasStandaloneVoters)

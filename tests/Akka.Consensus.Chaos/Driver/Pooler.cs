@@ -4,19 +4,21 @@ using Akka.Consensus.Tests.Postgres;
 
 namespace Akka.Consensus.Chaos.Driver;
 
-/// <summary>PgBouncer in transaction mode, at the address where the members expect their database.</summary>
+/// <summary>PgBouncer, at the address where the members expect their database.</summary>
 internal sealed class Pooler : IDisposable
 {
     private const string Program = "pgbouncer";
 
     private readonly string _folder;
+    private readonly string _mode;
     private readonly Process _process;
 
     /// <param name="folder">For its settings and its log.</param>
     /// <param name="serverPort">The port of the database on 127.0.0.1.</param>
-    public Pooler(string folder, int serverPort)
+    /// <param name="poolsSessions">Whether it runs in session mode, instead of transaction mode.</param>
+    public Pooler(string folder, int serverPort, bool poolsSessions)
     {
-        _folder = folder;
+        (_folder, _mode) = (folder, poolsSessions ? "session" : "transaction");
         Configure(serverPort);
 
         // Like PostgreSQL, it refuses to run as root.
@@ -45,9 +47,15 @@ internal sealed class Pooler : IDisposable
     /// <summary>Sends the queued and all later statements to another server.</summary>
     public void ResumeWith(int serverPort)
     {
+        Redirect(serverPort);
+        Ask("RESUME");
+    }
+
+    /// <summary>Changes the server. In session mode, the open connections stay on the former one.</summary>
+    public void Redirect(int serverPort)
+    {
         Configure(serverPort);
         Ask("RELOAD");
-        Ask("RESUME");
     }
 
     public void Dispose()
@@ -69,7 +77,7 @@ internal sealed class Pooler : IDisposable
         logfile = {Path.Combine(_folder, "pgbouncer.log")}
         auth_type = any
         admin_users = postgres
-        pool_mode = transaction
+        pool_mode = {_mode}
         server_login_retry = 1
         """);
 

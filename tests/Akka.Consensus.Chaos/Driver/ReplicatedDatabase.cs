@@ -10,14 +10,14 @@ internal sealed class ReplicatedDatabase : IDisposable
 
     private readonly PostgresLauncher _firstServer;
 
-    public ReplicatedDatabase(string folder)
+    public ReplicatedDatabase(string folder, bool poolsSessions)
     {
         Network.Shell("ip link set lo up");
         _firstServer = LauncherIn("first-server");
         Servers = new PostgresPair(_firstServer, LauncherIn("second-server"), FirstPort);
         Servers.Create("lc_messages = 'C'");
         Servers.MakeSynchronous();
-        Pooler = new Pooler(folder, Servers.PrimaryPort);
+        Pooler = new Pooler(folder, Servers.PrimaryPort, poolsSessions);
 
         PostgresLauncher LauncherIn(string name) =>
             new(Directory.CreateDirectory(Path.Combine(folder, name)).FullName) { UsesUserNamespace = true };

@@ -8,6 +8,10 @@ internal static class StandbyScenarios
     private const double SeveralTimeouts = 45;
     private const double CancellingTime = 10;
 
+    // Locks must return this soon after the database's name leads to the new primary.
+    private const double SwitchoverLimit = 20;
+    private const double StaleNameTime = 5;
+
     // The last restart must only succeed. The scenario seats-scale-to-zero judges how long it takes.
     private const double RestartLimit = 150;
 
@@ -18,6 +22,7 @@ internal static class StandbyScenarios
         new("seats-standby", Three, (run, _) => FailOverAndBackAsync(run, withoutStandby: null)) { HasOwnFigures = true },
         new("seats-standby-lost", Three, (run, _) => FailOverAndBackAsync(run, LetCommitsTimeOutAsync)) { HasOwnFigures = true },
         new("seats-standby-cancelled", Three, (run, _) => FailOverAndBackAsync(run, CancelCommitsAsync)) { HasOwnFigures = true },
+        new("seats-switchover", Three with { PoolsSessions = true }, (run, _) => SwitchOverAsync(run)) { HasOwnFigures = true },
     ];
 
     /// <param name="run">The run.</param>
@@ -44,6 +49,31 @@ internal static class StandbyScenarios
         // Running voters have their votes in memory. A lost row would show only when the journals are read again.
         await new Rollouts(run).ReplaceAllAsync(Signal.Terminate);
         await run.RecoverAsync(RestartLimit);
+    }
+
+    /// <summary>The former primary stays up, read-only, and nobody ends its connections.</summary>
+    private static async Task SwitchOverAsync(Run run)
+    {
+        var database = run.Deployment.ReplicatedDatabase!;
+        Deployment.Say("the primary becomes read-only, and the standby is promoted");
+        database.Servers.SwitchOver();
+        await Faults.Seconds(StaleNameTime);
+
+        Deployment.Say("new connections reach the new primary");
+        database.Pooler.Redirect(database.Servers.PrimaryPort);
+        var since = Record.Now;
+        await run.UntilAsync(() => run.Deployment.Replicas.All(HasLocked),
+            $"A replica has no lock {SwitchoverLimit} s after the switchover.", SwitchoverLimit);
+        run.Figures["until each replica has locked, s"] = $"{Record.Now - since:0.0}";
+        await run.RecoverAsync();
+        if (!run.HasPassed)
+            return;
+
+        await new Rollouts(run).ReplaceAllAsync(Signal.Terminate);
+        await run.RecoverAsync(RestartLimit);
+
+        bool HasLocked(int member) =>
+            run.Deployment[member].Recorded<Counted>().Any(counted => counted.What == Counted.Token && counted.At > since);
     }
 
     /// <summary>The driver's timeout cancels each commit's wait for the standby, which makes its rows visible.</summary>
