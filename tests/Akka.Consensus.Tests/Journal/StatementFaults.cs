@@ -19,6 +19,9 @@ internal sealed class StatementFaults
     /// <summary>While this is set, all statements fail.</summary>
     public bool IsAway { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Gets each statement before any fault does.</summary>
+    public Action<Statement>? Observer { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The statement does not reach the database.</summary>
     public Task<T> FailAsync<T>(Predicate<T> isChosen)
         where T : Statement => Arm(isChosen, before: _ => { }, after: _ => throw Failure());
@@ -60,6 +63,7 @@ internal sealed class StatementFaults
 
     private void Intercept(Statement statement, Action<Statement> execute)
     {
+        Observer?.Invoke(statement);
         if (IsAway)
             throw Failure();
         if (TakeFault(statement) is { } strike)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
@@ -5,6 +6,7 @@ using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Tests.Journal;
@@ -169,6 +171,51 @@ public sealed class SeatShellSpec : TestBed
         Assert.NotNull(table.Load("role", NoLogger.Instance));
     }
 
+    [Fact]
+    public async Task The_rows_of_former_ids_should_be_deleted_in_steps_after_the_start_even_if_they_cannot_be_read()
+    {
+        var (former, steps) = await AddRowsOfFormerIdsAsync();
+        var opened = new TaskCompletionSource();
+        var firstStep = _faults.DelayAsync<DeleteRows>(delete => delete.Stream.StartsWith(former.Prefix, StringComparison.Ordinal),
+            opened.Task);
+
+        var renewed = await StartAsync();
+        await renewed.Consensus.JournalOpened;
+        await firstStep;
+
+        Assert.Single(steps);
+        opened.SetResult();
+        await UntilAsync(() => CountRows($"{former.Prefix}%", former.RowBase * 2) == 0);
+        AssertSmall(steps);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_interrupted_deletion_should_be_finished_in_steps_by_a_trim_or_by_the_next_holder(bool trims)
+    {
+        var (former, steps) = await AddRowsOfFormerIdsAsync();
+        var failed = _faults.FailAsync<DeleteRows>(delete => delete.Stream.StartsWith(former.Prefix, StringComparison.Ordinal)
+            && delete.UpTo > former.RowBase);
+        var renewed = await StartAsync();
+        await failed;
+
+        if (trims)
+        {
+            var journal = JournalExtension.Get(renewed.System).Journal;
+            Assert.Null(await journal.Thread.RunAsync(() => journal.Thread.Try(() => journal.Delete("default-acceptor", upTo: 0))));
+        }
+        else
+        {
+            var id = renewed.Id;
+            await renewed.DisposeAsync();
+            Assert.Equal(id, (await StartAsync()).Id);
+        }
+
+        await UntilAsync(() => CountRows($"{former.Prefix}default-acceptor", former.RowBase * 2) == 0);
+        AssertSmall(steps);
+    }
+
     [Theory]
     [InlineData(nameof(Role.Coordinator), true)]
     [InlineData(nameof(Role.CommitAcceptor), true)]
@@ -237,10 +284,10 @@ public sealed class SeatShellSpec : TestBed
         && table.Revision == voter.Consensus.Peers.Identity.Membership.Revision);
 
     /// <summary>The seat of a learner that crashed, and that the group has removed.</summary>
-    private static async Task<Seat> AddRemovedSeatAsync(Replica voter)
+    private static async Task<Seat> AddRemovedSeatAsync(Replica voter, long generation = 0)
     {
         await UntilIdleAsync(voter);
-        return ChangeTable(voter, table => table.With(Seat.Create(index: 1, generation: 0, process: 2, table.Next) with
+        return ChangeTable(voter, table => table.With(Seat.Create(index: 1, generation, process: 2, table.Next) with
         {
             TakenIn = table.Next,
             IsRemoved = true,
@@ -261,6 +308,40 @@ public sealed class SeatShellSpec : TestBed
         events.Write(stream, (number, row));
         events.Thread.Close();
     }
+
+    private static void AssertSmall(ConcurrentQueue<long> steps)
+    {
+        Assert.InRange(steps.Max(), 1, JournalSweeper.DefaultStep);
+        Assert.InRange(steps.Count, 1, 20);
+    }
+
+    /// <summary>A removed seat with the rows of two ids, and with pieces whose numbers have gaps. The plugin can read none.</summary>
+    /// <returns>The seat, and how many rows each later deletion in its streams covers.</returns>
+    private async Task<(Seat Former, ConcurrentQueue<long> Steps)> AddRowsOfFormerIdsAsync()
+    {
+        var voter = await StartAsync();
+        var former = await AddRemovedSeatAsync(voter, generation: 1);
+        var events = voter.Keeper.Plugins.OpenEvents("former-holder");
+        Write("default-acceptor", count: 300, i => i);
+        Write("default-acceptor", count: 700, i => former.RowBase + 5000 + i);
+        Write("default-acceptor/pieces", count: 300, i => former.RowBase + (i * 1024));
+        events.Thread.Close();
+        SqlitePluginSpec.Execute(Connection, $"UPDATE journal SET identifier = 987654 WHERE persistence_id LIKE '%{former.Prefix}%'");
+
+        var steps = new ConcurrentQueue<long>();
+        _faults.Observer = statement =>
+        {
+            if (statement is DeleteRows delete && delete.Stream.StartsWith(former.Prefix, StringComparison.Ordinal))
+                steps.Enqueue(CountRows(delete.Stream, delete.UpTo));
+        };
+        return (former, steps);
+
+        void Write(string stream, int count, Func<long, long> number) =>
+            events.Write(former.Prefix + stream, Enumerable.Range(1, count).Select(i => (number(i), (object)new byte[1])));
+    }
+
+    private long CountRows(string stream, long upTo) => (long)SqlitePluginSpec.Execute(Connection,
+        $"SELECT count(*) FROM journal WHERE persistence_id LIKE '%{stream}' AND sequence_number <= {upTo} AND NOT deleted")!;
 
     /// <summary>Chooses a seat without starting its node. The caller releases it.</summary>
     private Task<Config> ChooseSeatAsync()

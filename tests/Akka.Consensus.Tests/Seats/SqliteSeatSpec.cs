@@ -235,7 +235,7 @@ public sealed class SqliteSeatSpec : SeatSpec
     public async Task A_removed_seat_should_get_a_new_id_and_leave_no_rows()
     {
         var voter = await StartAsync();
-        var (ids, rows) = (new List<string>(), new List<object?>());
+        var ids = new List<string>();
         for (var life = 0; life < 3; life++)
         {
             var learner = await StartAsync("snapshot-interval = 1");
@@ -244,8 +244,8 @@ public sealed class SqliteSeatSpec : SeatSpec
             await UntilAsync(() => Execute("SELECT count(*) FROM snapshot") is > 0L);
             ids.Add(learner.Id);
             var seat = await learner.Keeper.Opened;
-            rows.Add(Execute($"SELECT count(*) FROM journal WHERE persistence_id LIKE '%#seat-1%' AND sequence_number <= {seat.RowBase} "
-                + "AND NOT deleted"));
+            await UntilAsync(() => Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%#seat-1%' AND NOT deleted "
+                + $"AND sequence_number <= {seat.RowBase}") is 0L);
             Assert.Equal(0L, Execute($"SELECT count(*) FROM snapshot WHERE sequence_number < {seat.SnapshotBase}"));
             await learner.DisposeAsync();
             await ConsensusMembers.Get(voter.System).ChangeAsync(MemberChange.Remove(ids[^1])).WaitAsync(Patience);
@@ -253,7 +253,6 @@ public sealed class SqliteSeatSpec : SeatSpec
         }
 
         Assert.Equal(["seat-1", "seat-1", "seat-1"], ids.Distinct().Select(id => NodeName.Of(new(id))));
-        Assert.Equal([0L, 0L, 0L], rows);
         Assert.Equal(1L, Execute("SELECT count(DISTINCT persistence_id) FROM journal WHERE persistence_id LIKE '%#seat-1%-acceptor'"));
     }
 

@@ -21,7 +21,7 @@ internal static class SeatOpening
         CreateFolder(settings.DataDirectory);
         foreach (var warning in keeper.Plugins.Warnings)
             log.Warning("{0}", warning);
-        if (seat.Generation > 0 && seat.CreatedIn == seat.TakenIn)
+        if (seat.Generation > 0)
             store.DeleteFormer(roles, log);
         if (settings.Seats.RestoreFrom.Length == 0)
             return;

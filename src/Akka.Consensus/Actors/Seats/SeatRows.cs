@@ -8,6 +8,8 @@ namespace Akka.Consensus.Actors.Seats;
 internal sealed class SeatRows(PluginEvents events, KeeperThread keeper, Seat seat)
     : PluginRows(events, keeper.RunnerFor(events), keeper.Journal)
 {
+    public FormerRows Former => field ??= new FormerRows(seat, keeper.Journal, Runner);
+
     public override void Write(params IEnumerable<RowBatch> batches)
     {
         List<RowBatch> placed = [.. batches];
@@ -28,8 +30,15 @@ internal sealed class SeatRows(PluginEvents events, KeeperThread keeper, Seat se
         return Math.Max(0, keeper.Read(_ => keeper.Journal.Rows.Highest(stream)) - seat.RowBase);
     }
 
-    public override void Delete(string persistenceId, long upTo) =>
+    public override void Delete(string persistenceId, long upTo)
+    {
+        while (Former.TryStep(persistenceId))
+        {
+            // They are usually gone by now. If not, the statement below would delete them all.
+        }
+
         Runner.Require(outcome => keeper.Journal.Delete(seat.Prefix + persistenceId, seat.RowBase + upTo, outcome));
+    }
 
     private string Load(string persistenceId)
     {

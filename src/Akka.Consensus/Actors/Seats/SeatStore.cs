@@ -9,6 +9,8 @@ namespace Akka.Consensus.Actors.Seats;
 /// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="KeeperThread.Opened"/> (rule 2).</summary>
 internal sealed class SeatStore : IJournalStore, IJournalRows
 {
+    private static readonly TimeSpan HoldInterval = TimeSpan.FromSeconds(1);
+
     private readonly Seat _seat;
     private readonly SeatRows _rows;
     private readonly StatementRunner _runner;
@@ -38,23 +40,19 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
 
     public JournalHold Hold => Keeper.Hold;
 
-    /// <summary>Deletes what the seat's former id has left. A failure is harmless: the roles' own deletions cover it.</summary>
+    /// <summary>
+    /// Deletes what the seat's former ids have left: the snapshots immediately, and the rows in the background. A failure is harmless. The
+    /// roles' own deletions cover both, and the seat's next holder continues with the rows.
+    /// </summary>
     /// <param name="persistenceIds">The ids of all roles.</param>
     /// <param name="log">Gets a failure.</param>
     public void DeleteFormer(IEnumerable<string> persistenceIds, ILoggingAdapter log)
     {
-        try
-        {
-            foreach (var id in persistenceIds.SelectMany(id => (string[])[id, PieceRange.IdOf(id)]))
-            {
-                _rows.Delete(id, upTo: 0);
-                Keeper.Snapshots.DeleteBelow(_seat.Prefix + id, _seat.SnapshotBase);
-            }
-        }
-        catch (Exception failure) when (failure is IOException or TimeoutException or ObjectDisposedException)
-        {
-            log.Info("The rows of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
-        }
+        var ids = new Queue<string>(persistenceIds.SelectMany(id => (string[])[id, PieceRange.IdOf(id)]));
+        var isFirstHolder = Keeper.Opened.Result.TakenIn == _seat.CreatedIn;
+        if (isFirstHolder)
+            DeleteFormerSnapshots(ids, log);
+        _rows.Thread.Post(() => DeleteFormerRows(ids, log));
     }
 
     public void ReportRetries(Action<string> report) => _rows.Retrying = problem =>
@@ -74,5 +72,44 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
     {
         Keeper.Release();
         Mark.Dispose();
+    }
+
+    private void DeleteFormerSnapshots(IEnumerable<string> ids, ILoggingAdapter log)
+    {
+        try
+        {
+            foreach (var id in ids)
+                Keeper.Snapshots.DeleteBelow(_seat.Prefix + id, _seat.SnapshotBase);
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException or ObjectDisposedException)
+        {
+            log.Info("The snapshots of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
+        }
+    }
+
+    /// <summary>Takes one step, and queues the next behind the roles' reads and writes.</summary>
+    private void DeleteFormerRows(Queue<string> ids, ILoggingAdapter log)
+    {
+        if (ids.Count == 0)
+            return;
+
+        // Without a hold, the database may have been restored to a time at which those rows were in use. The wait ends with the thread.
+        if (!Hold.IsConfirmed)
+        {
+            Task.Delay(HoldInterval).ContinueWith(_ => PostNext(), TaskScheduler.Default);
+            return;
+        }
+
+        var failure = _rows.Thread.Try(() =>
+        {
+            if (!_rows.Former.TryStep(ids.Peek()))
+                ids.Dequeue();
+        });
+        if (failure is null)
+            PostNext();
+        else if (failure is not ObjectDisposedException)
+            log.Info("The rows of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
+
+        void PostNext() => _rows.Thread.Post(() => DeleteFormerRows(ids, log));
     }
 }
