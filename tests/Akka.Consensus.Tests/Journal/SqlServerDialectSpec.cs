@@ -1,11 +1,14 @@
+using Akka.Actor.Setup;
+using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
 using Microsoft.SqlServer.TransactSql.ScriptDom;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>No spec runs SQL Server. Microsoft's parser checks the syntax of the statements for it, but not their names or types.</summary>
+/// <summary>Needs no SQL Server. Microsoft's parser checks the syntax of the statements for it, but not their names or types.</summary>
 public sealed class SqlServerDialectSpec
 {
     private static readonly SqlServerDialect Dialect = new();
@@ -49,6 +52,23 @@ public sealed class SqlServerDialectSpec
     [Fact]
     public void No_pool_should_pause_after_a_failed_login() => Assert.All([Dialect.VoterPool, Dialect.CheckSuffix],
         options => Assert.Contains("PoolBlockingPeriod=NeverBlock", options.Split(';')));
+
+    [Theory]
+    [InlineData("SqlServer", "SqlServer", 1)]
+    [InlineData("SqlServer.2019", "PostgreSQL", 1)]
+    [InlineData("PostgreSQL", "Microsoft.Data.SqlClient", 1)]
+    [InlineData("PostgreSQL", "SQLite.MS", 0)]
+    public void A_start_should_warn_once_that_SQL_Server_is_untested(string journal, string snapshots, int count)
+    {
+        var config = ConfigurationFactory.ParseString($"akka.persistence.snapshot-store.sql.provider-name = {Quoted(snapshots)}")
+            .WithFallback(PluginVoterSpec.Plugins(journal, "unused"));
+        var settings = JournalSettings.Create(Consensus.DefaultConfig().GetConfig("akka.consensus"));
+
+        var warnings = PluginChecks.WarnOfUntested(config, ActorSystemSetup.Empty, settings).ToList();
+
+        Assert.Equal(count, warnings.Count);
+        Assert.All(warnings, warning => Assert.Contains(".ci/long sqlserver", warning, StringComparison.Ordinal));
+    }
 
     private static IEnumerable<string> ErrorsOf(string statement)
     {

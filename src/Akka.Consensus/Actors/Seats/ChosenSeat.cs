@@ -12,7 +12,7 @@ internal static class ChosenSeat
 
     public static bool IsOffered(NodeId id) => Unclaimed.ContainsKey(id);
 
-    /// <summary>The warnings of the choice, which only the standard output has got.</summary>
+    /// <summary>The warnings of the choice, which the application's log has not got yet.</summary>
     public static IReadOnlyList<string> WarningsOf(NodeId id) => Unclaimed.TryGetValue(id, out var chosen) ? chosen.Warnings : [];
 
     public static ConsensusConfigurationException NotChosen() => new("akka.consensus.in-database is on, so the node's id comes from the "

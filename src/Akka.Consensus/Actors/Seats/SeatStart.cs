@@ -35,7 +35,8 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
         if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
             throw HasOwnName();
         var plugins = new SeatPlugins(config, setup, settings.Journal, settings.Group);
-        var keeper = new SeatStart(settings, plugins, guard ?? StartGuard.ForThisProcess()).Run();
+        var untested = PluginChecks.WarnOfUntested(config, setup, settings.Journal);
+        var keeper = new SeatStart(settings, plugins, guard ?? StartGuard.ForThisProcess()).Run(untested);
         var seat = keeper.Chosen.Result;
         return ConfigurationFactory.ParseString($$"""
             akka.consensus {
@@ -49,7 +50,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     public static ConsensusConfigurationException HasOwnName() =>
         new("akka.consensus.in-database gives each node its name and id. Remove akka.consensus.name and node-id.");
 
-    private KeeperThread Run()
+    private KeeperThread Run(IEnumerable<string> warnings)
     {
         KeeperThread? keeper = null;
         try
@@ -69,7 +70,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
             CrashRelease.Arm(keeper);
             while (WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
-            ChosenSeat.Offer(keeper.Chosen.Result.Id, guard, _reports.Summary);
+            ChosenSeat.Offer(keeper.Chosen.Result.Id, guard, [.. warnings, .. _reports.Summary]);
             return keeper;
         }
         catch

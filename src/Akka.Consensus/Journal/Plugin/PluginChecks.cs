@@ -12,6 +12,9 @@ internal static class PluginChecks
 {
     private const int SqliteCorrupt = 11;
     private const int SqliteNotADatabase = 26;
+    private const string UntestedSqlServer = "This node keeps its data in SQL Server, on which Akka.Consensus is untested. To test it, put "
+        + "the connection string of a test server in AKKA_CONSENSUS_SQLSERVER, and run '.ci/long sqlserver' in the repository of "
+        + "Akka.Consensus.";
 
     /// <summary>Checks a plugin and its database.</summary>
     /// <param name="config">The ActorSystem's configuration.</param>
@@ -51,11 +54,29 @@ internal static class PluginChecks
     public static void Inspect(ActorSystem system, JournalSettings settings, PluginFormat format)
     {
         var (journal, snapshots) = (DatabaseOf(settings.JournalPluginId), DatabaseOf(settings.SnapshotPluginId));
-        foreach (var warning in PluginDatabase.Warnings(journal, snapshots, FindLoss).Concat(format.FitTo(journal, snapshots)))
+        string[] warnings =
+        [
+            .. WarnOfUntested(system.Settings.Config, system.Settings.Setup, settings),
+            .. PluginDatabase.Warnings(journal, snapshots, FindLoss),
+            .. format.FitTo(journal, snapshots),
+        ];
+        foreach (var warning in warnings)
             system.ConsensusLog().Warning("{0}", warning);
 
         PluginDatabase DatabaseOf(string id) =>
             PluginDatabase.Of(system.Settings.Config.GetConfig(id), system.Settings.Setup, settings.AssumeDurable);
+    }
+
+    /// <summary>One warning if either plugin uses a kind of database on which no spec has run. It does not connect.</summary>
+    /// <param name="config">The ActorSystem's configuration.</param>
+    /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
+    /// <param name="settings">May name the plugins.</param>
+    public static IEnumerable<string> WarnOfUntested(Config config, ActorSystemSetup setup, JournalSettings settings)
+    {
+        var plugins = PluginSections.Of(config, settings);
+        return IsSqlServer(plugins.JournalId) || IsSqlServer(plugins.SnapshotsId) ? [UntestedSqlServer] : [];
+
+        bool IsSqlServer(string id) => PluginDialect.Find(new PluginConnector(config.GetConfig(id), setup).Provider) is SqlServerDialect;
     }
 
     /// <summary>
