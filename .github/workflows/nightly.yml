@@ -31,6 +31,21 @@ jobs:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     env:
       PART: ${{ matrix.part }}
+      # The server and its password exist only for the length of one job.
+      AKKA_CONSENSUS_SQLSERVER: Server=tcp:127.0.0.1,1433;User ID=sa;Password=Nightly-0nly;TrustServerCertificate=true
+    services:
+      sqlserver:
+        # A service without an image is not started.
+        image: ${{ matrix.part == 'sqlserver' && 'mcr.microsoft.com/mssql/server:2022-latest' || '' }}
+        env:
+          ACCEPT_EULA: "Y"
+          MSSQL_PID: Developer
+          MSSQL_SA_PASSWORD: Nightly-0nly
+        ports:
+          - 1433:1433
+        options: >-
+          --health-cmd "/opt/mssql-tools18/bin/sqlcmd -C -b -S 127.0.0.1 -U sa -P Nightly-0nly -Q 'SELECT 1'"
+          --health-start-period 20s --health-interval 5s --health-timeout 10s --health-retries 20
     steps:
       - uses: actions/checkout@v4
         with:
@@ -55,7 +70,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes wine
       # The parts install packages and create network namespaces, so they run as root.
       - run: sudo git config --system --add safe.directory "$PWD"
-      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/long "$PART"
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" "AKKA_CONSENSUS_SQLSERVER=$AKKA_CONSENSUS_SQLSERVER" .ci/long "$PART"
       - if: always()
         uses: actions/upload-artifact@v4
         with:
