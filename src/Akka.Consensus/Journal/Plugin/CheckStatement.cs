@@ -14,22 +14,24 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
     private readonly string _id = dialect.Quote(table.PersistenceId);
     private readonly string _number = dialect.Quote(table.SequenceNumber);
 
+    // It is evaluated once, because a server without row versions could pair one row's number with the content of another. Without the
+    // addition, PostgreSQL may search the index on the numbers of all the application's streams.
+    private string LastOfSeats => $"(SELECT MAX({_number} + 0) AS highest FROM {_table} WHERE {_id} = @seats) seats";
+
     /// <summary>The text, which has the parameters of <see cref="ParametersOf"/>. It depends only on the kind of check.</summary>
     public string TextOf(CheckRows check)
     {
-        // Without the addition, PostgreSQL may search the index on the numbers of all the application's streams.
-        var last = $"(SELECT MAX({_number} + 0) FROM {_table} WHERE {_id} = @seats)";
         List<string> results =
         [
-            check is CheckSeats ? last : "NULL",
+            check is CheckSeats ? "seats.highest" : "NULL",
             check is CheckSeats { Update: not null }
-                ? $"(SELECT {dialect.Quote(table.Payload)} FROM {_table} WHERE {_id} = @seats AND {_number} = {last})"
+                ? $"(SELECT {dialect.Quote(table.Payload)} FROM {_table} WHERE {_id} = @seats AND {_number} = seats.highest)"
                 : "NULL",
             dialect.HasStandby,
             .. check.Ranges.Select((_, i) => $"r{i}.live, r{i}.highest, r{i}.trimmed"),
         ];
-        var counts = string.Join(", ", check.Ranges.Select((_, i) => Count(i)));
-        var query = string.Join(", ", results) + (counts.Length == 0 ? "" : $" FROM {counts}");
+        List<string> sources = [.. check is CheckSeats ? [LastOfSeats] : (string[])[], .. check.Ranges.Select((_, i) => Count(i))];
+        var query = string.Join(", ", results) + (sources.Count == 0 ? "" : $" FROM {string.Join(", ", sources)}");
         if (check.Update is null)
             return $"SELECT 0, {query}";
 
