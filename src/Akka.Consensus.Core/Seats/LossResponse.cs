@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Members;
+
 namespace Akka.Consensus.Core.Seats;
 
 /// <summary>Rule 11: records a loss of rows in the table, and decides whether the group keeps the lost commits or gives them up.</summary>
@@ -29,7 +31,11 @@ internal class LossResponse(long process, SeatSettings settings, SeatView view, 
     };
 
     /// <summary>The table to write in place of rows of the table itself that the database has lost.</summary>
-    public SeatTable Restore(NodeStatus node) => Record(view.Table with { }, view.Setback!.Value, intactIn: view.Table.Number, node);
+    public SeatTable Restore(NodeStatus node) => Record(view.Table with { }, view.Setback!.Cause, intactIn: view.Table.Number, node);
+
+    /// <summary>The record of a process that exits without a repair. It changes nothing for a majority that runs on that table.</summary>
+    public virtual SeatTable Report(SeatTable table, NodeStatus node) =>
+        Record(table, LossCause.LostCommits, intactIn: table.Number, node with { Membership = Membership.Unknown });
 
     /// <summary>The table with this process's next step.</summary>
     public SeatTable Next(SeatTable table, NodeStatus node)

@@ -14,7 +14,10 @@ internal sealed class ProcedureRun(IEnumerable<Statement> procedure) : IDisposab
         _pending?.AnsweredAt = now;
         _pending = _steps.MoveNext() ? _steps.Current : null;
         _pending?.SentAt = now;
-        return _pending;
+        if (_pending is not WriteStatement write || now < write.Deadline)
+            return _pending;
+        write.Failure = "The database's primary has not confirmed the table of seats lately.";
+        return Resume(now);
     }
 
     public void Dispose() => _steps.Dispose();

@@ -79,6 +79,9 @@ internal sealed class RowCopy
     /// <summary>A range for the last row of each stream. A database that loses commits loses these first.</summary>
     public List<RowRange> Tails() => [.. Filled.Select(rows => new RowRange(rows[0].Stream, rows[^1].Number, rows[^1].Number))];
 
+    /// <summary>The last row of each stream.</summary>
+    public IEnumerable<Row> LastRows => Filled.Select(rows => rows[^1]);
+
     /// <summary>The number of a stream's last row; null if it has none.</summary>
     public long? LastOf(string stream) => Of(stream).Rows is [.., var last] ? last.Number : null;
 

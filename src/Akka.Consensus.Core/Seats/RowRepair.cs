@@ -36,6 +36,9 @@ internal class RowRepair(SeatSettings settings, SeatView view)
     /// <summary>Whether the primary lacks rows that have counted. No write counts then.</summary>
     public bool IsIncomplete { get; private set; }
 
+    /// <summary>Whether the database has a row that this seat has not written, under a number that it has used. That is final.</summary>
+    public bool HasForeignRow { get; private set; }
+
     /// <summary>Null unless an audit has found rows missing.</summary>
     public LossCause? Cause { get; private set; }
 
@@ -68,7 +71,7 @@ internal class RowRepair(SeatSettings settings, SeatView view)
         var older = rows.ConvertAll(range => new RowRange(range.Stream, 1, range.Last));
         _auditAt = view.Now + settings.Patience;
         foreach (var statement in outcome.Sequence(_ => rows.Count == 0 ? [] : verify([.. rows, .. older], outcome),
-            _ => CountSnapshots(snapshots, outcome)))
+            _ => CountSnapshots(snapshots, outcome), _ => IsSuspect(rows) ? Compare(outcome) : []))
             yield return statement;
         if (outcome.HasFailed)
             yield break;
@@ -88,6 +91,29 @@ internal class RowRepair(SeatSettings settings, SeatView view)
         {
             (IsIncomplete, Cause, IntactIn) = (false, null, Math.Max(IntactIn, begunIn));
             _auditAt = _lastRecord > begunIn ? TimeSpan.MinValue : view.Now + settings.AuditInterval;
+        }
+    }
+
+    /// <summary>Fails if a row is foreign. Each has the checksum of the one before, so the last one stands for all.</summary>
+    public virtual IEnumerable<Statement> Compare(Outcome outcome)
+    {
+        foreach (var last in Journal.LastRows.ToList())
+        {
+            var highest = new ReadHighest(last.Stream);
+            yield return highest;
+            if (outcome.Fails(highest))
+                yield break;
+            if (Journal.Read(last.Stream, Math.Min(highest.Number, last.Number), highest.Number, max: 1) is not [var own])
+                continue;
+            var read = new ReadRow(own.Stream, own.Number);
+            yield return read;
+            if (outcome.Fails(read))
+                yield break;
+            if (read.Row?.SequenceEqual(own.Content) == false)
+            {
+                (HasForeignRow, IsIncomplete, outcome.Failure) = (true, true, "The database has other rows of this seat than before.");
+                yield break;
+            }
         }
     }
 
@@ -136,6 +162,9 @@ internal class RowRepair(SeatSettings settings, SeatView view)
         foreach (var statement in Rewrite(rows[..half], verify, outcome).Concat(Rewrite(rows[half..], verify, outcome)))
             yield return statement;
     }
+
+    /// <summary>Only a database that has lost rows can have others in their place.</summary>
+    private bool IsSuspect(List<RowRange> counted) => IsIncomplete || _lastRecord > IntactIn || counted.Exists(Journal.Lacks);
 
     /// <summary>The update finds no row, so it commits nothing. But a standby refuses it.</summary>
     private IEnumerable<Statement> CountSnapshots(List<RowRange> ranges, Outcome outcome)

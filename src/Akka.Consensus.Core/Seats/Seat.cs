@@ -84,7 +84,7 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     /// <summary>This seat with a new id and an empty journal. It keeps its streams until their numbers are used up.</summary>
     public Seat Renewed(long process, long row)
     {
-        Invariant.Require(IsFree && IsRemoved, "the journal of a holder or of a member is discarded");
+        Invariant.Require(IsFree, "the journal of a holder is discarded");
         var next = Create(Index, Generation + 1, process, row);
         return next.RowBase == 0 ? next : next with { Key = Key };
     }

@@ -11,8 +11,8 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
     // Each new seat comes with challenges to this many others, so the seats of crashed processes are freed faster than they are added.
     private const int SweptSeats = 3;
 
-    // The removed seats whose journals were searched for transactions, by the row of their last take.
-    private readonly Dictionary<long, bool> _hasTransactions = [];
+    // Whether a spare seat has rows that must be kept, by its last take. A removed node needs only its transactions.
+    private readonly Dictionary<(NodeId Id, long TakenIn, bool IsRemoved), bool> _hasRows = [];
     private TimeSpan? _askedAt;
     private TimeSpan? _remainsSince;
 
@@ -20,7 +20,7 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
     public bool FindsOnlyRemains => view.Table.Seats.IsEmpty && view.HasWaited(_remainsSince);
 
     /// <summary>Looks for the rows that the next choice depends on.</summary>
-    public IEnumerable<Statement> Inspect(Outcome outcome) => view.Table.Seats.IsEmpty ? FindRemains(outcome) : FindTransactions(outcome);
+    public IEnumerable<Statement> Inspect(Outcome outcome) => view.Table.Seats.IsEmpty ? FindRemains(outcome) : InspectSpare(outcome);
 
     /// <summary>The table with this process's next step.</summary>
     public SeatTable Next(SeatTable table)
@@ -38,28 +38,26 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
 
         // Old rows do not show who runs. So the holders and the successors are asked, and get some time to answer.
         if (!HasAskedAll(table))
-            return ChallengeVoters(table) with { AskedIn = table.Next };
+            return table.Challenging(table.Needed.Where(IsUnknown)) with { AskedIn = table.Next };
         _askedAt ??= view.Now;
         if (table.OfVoters.FirstOrDefault(seat => IsOpen(seat) && WillBeFree(seat)) is { } awaited)
-            return table.With(awaited with { Successor = process, ReservedIn = table.Next });
+            return AskForAddresses(table.With(awaited with { Successor = process, ReservedIn = table.Next }));
 
         // When that time is over, each voter's seat is in use, reserved or damaged.
         return view.HasWaited(_askedAt) ? TakeSpare(table) : table;
     }
 
-    /// <summary>Takes a free seat. The voters answer its challenges with their addresses.</summary>
+    /// <summary>Takes a free seat.</summary>
     public SeatTable Take(SeatTable table, Seat seat)
     {
         Invariant.Require(seat is { IsFree: true, IsDamaged: false }, "a seat is taken although it is held or damaged");
-        return ChallengeVoters(table.With(seat.TakenBy(process, settings.TakeoverWait, table.Next)));
+        return AskForAddresses(table.With(seat.TakenBy(process, settings.TakeoverWait, table.Next)));
     }
 
     /// <summary>Gives a spare seat a new id and an empty journal, unless a quorum or a transaction may need the present one.</summary>
-    protected virtual Seat Reuse(Seat spare, long row)
-    {
-        var mayDiscard = spare.IsRemoved && (spare.IsHandedOver || spare.IsDamaged || !_hasTransactions[spare.TakenIn]);
-        return mayDiscard ? spare.Renewed(process, row) : spare;
-    }
+    /// <remarks>The group knows a member by its journal, so an id whose journal is gone could never take part again.</remarks>
+    protected virtual Seat Reuse(Seat spare, long row) =>
+        IsDisposable(spare) || !_hasRows[KeyOf(spare)] ? spare.Renewed(process, row) : spare;
 
     /// <summary>Rule 7. A new group beside the rows of seats would silently lack their state.</summary>
     protected virtual IEnumerable<Statement> FindRemains(Outcome outcome)
@@ -70,17 +68,22 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
             _remainsSince = search.IsFound ? _remainsSince ?? view.Now : null;
     }
 
-    /// <summary>Finds out whether the removed seat that would be taken may have unfinished transactions.</summary>
-    private IEnumerable<Statement> FindTransactions(Outcome outcome)
+    private static (NodeId, long, bool) KeyOf(Seat seat) => (seat.Id, seat.TakenIn, seat.IsRemoved);
+
+    private static bool IsDisposable(Seat seat) => seat.IsRemoved && (seat.IsHandedOver || seat.IsDamaged);
+
+    /// <summary>Finds out whether the spare seat that would be taken has rows that must be kept.</summary>
+    private IEnumerable<Statement> InspectSpare(Outcome outcome)
     {
         // A silent holder can still write, until a row has freed its seat.
         if (FindSpare(view.Table) is not { } seat || !NeedsInspection(seat))
             yield break;
-        RowRange[] ranges = [.. settings.TransactionStreams.Select(stream => RowRange.After(seat.Prefix + stream, seat.RowBase))];
+        var streams = seat.IsRemoved ? settings.TransactionStreams : settings.TransactionStreams.Add(settings.LogStream);
+        RowRange[] ranges = [.. streams.Select(stream => RowRange.After(seat.Prefix + stream, seat.RowBase))];
         foreach (var statement in view.Verify(ranges, outcome))
             yield return statement;
         if (!outcome.HasFailed)
-            _hasTransactions[seat.TakenIn] = Array.Exists(ranges, range => range.Highest > 0);
+            _hasRows[KeyOf(seat)] = Array.Exists(ranges, range => range.Highest > 0);
     }
 
     private SeatTable CreateFirstSeat(SeatTable table)
@@ -111,10 +114,10 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
         .Where(seat => seat.IsFree && (seat.IsRemoved || !seat.IsDamaged) && !HasSuccessor(seat))
         .MinBy(seat => (seat.Successor != 0, seat.IsRemoved));
 
-    private bool NeedsInspection(Seat seat) =>
-        seat is { IsRemoved: true, IsHandedOver: false, IsDamaged: false } && !_hasTransactions.ContainsKey(seat.TakenIn);
+    private bool NeedsInspection(Seat seat) => !IsDisposable(seat) && !_hasRows.ContainsKey(KeyOf(seat));
 
-    private SeatTable ChallengeVoters(SeatTable table) => table.Challenging(table.Needed.Where(IsUnknown));
+    /// <summary>Rule 14. Only an answer on top of this process's own row shows that a voter uses the same database.</summary>
+    private SeatTable AskForAddresses(SeatTable table) => table.Challenging(table.Needed.Where(seat => seat.Holder != process));
 
     private bool HasAskedAll(SeatTable table) => view.IsRecent(table.AskedIn) && !table.Needed.Any(IsUnasked);
 

@@ -34,8 +34,16 @@ internal readonly record struct Farewell(bool IsHandedOver = false, bool IsRemov
 /// <param name="losses">Decides what follows if rows are missing.</param>
 internal class SeatHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowRepair repair, LossResponse losses)
 {
+    // A server may log the whole row for each update.
+    private const int MaxRenewedBytes = 4096;
+
     private readonly SeatUpkeep _upkeep = new(settings, view);
     private TimeSpan? _challengeAt;
+    private TimeSpan _heldUntil = TimeSpan.MinValue;
+
+    // The row in which this process first had a seat or a reservation, and the last table that still had it.
+    private long? _enteredIn;
+    private SeatTable _entered = SeatTable.Empty;
 
     // The row of the table since which the node may read its journal.
     private long? _openedIn;
@@ -48,6 +56,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     }
 
     public SeatLoans Loans { get; init; } = new(process, settings, view);
+
+    public RepairRight Right { get; init; } = new(settings, view, repair);
 
     public SeatView View => view;
 
@@ -68,7 +78,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public virtual bool MayOpenJournal => Phase == SeatPhase.Held && _openedIn is not null;
 
     /// <summary>Rule 4: until this time, messages may leave the node.</summary>
-    public TimeSpan HeldUntil { get; private set; } = TimeSpan.MinValue;
+    public TimeSpan HeldUntil => Phase == SeatPhase.Ended ? TimeSpan.MinValue : _heldUntil;
 
     /// <summary>Rule 7: whether this node bootstraps the group. Only the first id of the table does, and its journal outlives it.</summary>
     public virtual bool IsFounder => Seat is { Index: 0, Generation: 0 } && view.Table.Revision == 0;
@@ -76,15 +86,18 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Why the process must exit; null if it need not.</summary>
     public string? Loss { get; private set; }
 
+    /// <summary>Whether the seat is a voter's, and the database has none of its votes.</summary>
+    public bool HasLostJournal { get; private set; }
+
     /// <summary>Why the last step failed; null if it succeeded.</summary>
     public string? Failure { get; private set; }
 
     /// <summary>The time until the next step.</summary>
     public TimeSpan Interval => Phase == SeatPhase.Held ? settings.PollInterval : settings.PollInterval / 2;
 
-    /// <summary>The other processes that are known to use this very database, and so may be contacted.</summary>
-    public IEnumerable<Seat> Peers =>
-        view.Table.Seats.Where(seat => seat.Holder != process && seat.Address.Length > 0 && view.IsRecent(seat.AnsweredIn));
+    /// <summary>Rule 14: the other processes that are known to use this very database, and so may be contacted.</summary>
+    public virtual IEnumerable<Seat> Peers =>
+        _entered.Seats.Where(seat => seat.Holder != process && seat.Address.Length > 0 && seat.AnsweredIn > _enteredIn);
 
     /// <summary>Whether this is a voter, and a process that has just taken a spare seat could take its vote.</summary>
     public bool ExpectsLearner => Phase == SeatPhase.Held && Node.Membership.IsVoter(Seat!.Id) && view.Table.Seats.Any(seat =>
@@ -96,6 +109,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     /// <summary>Whether the node may know what the group has given up in a rollback.</summary>
     private bool HasOutlived => _openedIn is { } openedIn && losses.HasOutlived(openedIn);
+
+    private bool MayRestoreTable => Phase == SeatPhase.Held && Right.MayRestoreTable(Seat!, _heldUntil);
 
     public static SeatHolder Create(long process, SeatSettings settings, Seat? borrowed = null)
     {
@@ -133,6 +148,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         var steps = view.HasRead ? outcome.Sequence(Refresh, Inspect, ChangeIfDue, RewriteIfDue) : outcome.Sequence(Refresh, Inspect);
         foreach (var statement in steps.Concat(RestoreTable(outcome)))
             yield return statement;
+        EndIfRefused();
         Failure = outcome.Failure;
     }
 
@@ -151,22 +167,40 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         EndBeforeRelease();
         Loans.EndAll();
-        foreach (var statement in view.Verify([], outcome).Concat(RestoreTable(outcome)))
+        foreach (var statement in Right.MustNotWrite ? [] : view.Verify([], outcome))
             yield return statement;
+        if (view.Setback is not null)
+            Right.GiveWay(_openedIn is not null, _heldUntil);
+        if (Right.MustNotWrite)
+            outcome.Failure = "The database has another table of seats.";
         var left = Left(view.Table, farewell);
         if (outcome.HasFailed || ReferenceEquals(left, view.Table))
             yield break;
-        foreach (var statement in Change(HasOutlived ? left : left.With(Node.Membership), outcome))
+        foreach (var statement in Change(HasOutlived || Right.HasGivenWay ? left : left.With(Node.Membership), outcome))
             yield return statement;
-        if (!outcome.HasFailed && view.Table.Seats.Any(seat => Borrowed is null ? seat.Holder == process : IsOwn(seat)))
+        Right.OwesReport &= view.Table.Loss?.NoticedIn != left.Loss?.NoticedIn;
+        var isHeld = view.Table.Seats.Any(seat => Borrowed is null ? seat.Holder == process : IsOwn(seat));
+        if (!outcome.HasFailed && (isHeld || Right.OwesReport))
             outcome.Failure = "The table of seats has changed.";
+    }
+
+    /// <summary>Ends the hold if a stream that has no rows is a voter's log, and returns whether it has.</summary>
+    public virtual bool EndIfNeeded(string stream)
+    {
+        if (Phase != SeatPhase.Held || stream != Seat!.Prefix + settings.LogStream || view.Table.Revision == 0
+            || !view.Table.Needed.Any(IsOwn))
+            return false;
+        End($"The database has lost the journal of the voter {Seat.Name}. No process takes this seat again until the group has removed "
+            + "its node. Restart this process to take another. If half or more of the voters' journals are lost, stop all replicas "
+            + "and restore the database.");
+        return HasLostJournal = true;
     }
 
     /// <summary>From now on nothing counts, and nothing leaves the node.</summary>
     public void End(string? reason)
     {
         if (Phase != SeatPhase.Ended)
-            (Phase, HeldUntil, Loss) = (SeatPhase.Ended, TimeSpan.MinValue, reason);
+            (Phase, Loss) = (SeatPhase.Ended, reason);
     }
 
     /// <summary>Rule 6. A successor need not wait, so nothing may count or leave the node once the release may be stored.</summary>
@@ -181,6 +215,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     private SeatTable Left(SeatTable table, Farewell farewell)
     {
+        if (Right.OwesReport && !table.Seats.IsEmpty)
+            table = losses.Report(table, Node);
         if (Borrowed is null && Seat is not null)
             table = Loans.WithoutEnded(table, Seat);
         return table.Seats.FirstOrDefault(IsOwn) is { } held ? table.With(held.Released(farewell))
@@ -203,7 +239,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     private IEnumerable<Statement> Verify(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
     {
         var tails = repair.Journal.Tails();
-        foreach (var statement in view.Verify([.. tails, .. ranges], outcome, own))
+        foreach (var statement in view.Verify([.. tails, .. ranges], outcome, own ?? OwnRow()))
             yield return statement;
         if (view.Loss is { } loss)
             End($"{loss} Restart all replicas.");
@@ -213,7 +249,21 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         if (Phase != SeatPhase.Held)
             yield break;
         repair.Observe(tails);
-        ExtendHold();
+        EndIfRefused();
+        if (Phase == SeatPhase.Held)
+            ExtendHold();
+    }
+
+    /// <summary>An open snapshot keeps each version of an updated row. If all updated one row, each poll would read all of them.</summary>
+    private RowUpdate? OwnRow() => repair.Journal.LastRows.Where(row => row.Content.Length <= MaxRenewedBytes)
+        .Select(row => settings.Commits.Update(row.Stream, row.Number)).FirstOrDefault();
+
+    private void EndIfRefused()
+    {
+        if (Phase == SeatPhase.Ended || Right.FindRefusal(Phase == SeatPhase.Held ? Seat : null, _heldUntil) is not { } refusal)
+            return;
+        End(refusal);
+        Right.GiveWay(_openedIn is not null, _heldUntil);
     }
 
     private IEnumerable<Statement> Inspect(Outcome outcome) => Phase switch
@@ -224,13 +274,27 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     };
 
     private IEnumerable<Statement> RewriteIfDue(Outcome outcome) => Phase == SeatPhase.Held && losses.MayRewrite
-        ? outcome.Sequence(AwaitRestore, _ => repair.Rewrite(Confirm, outcome), Inspect)
+        ? outcome.Sequence(AwaitRestore, _ => AsRepair(repair.Rewrite(Confirm, outcome)), Inspect)
         : [];
+
+    private IEnumerable<Statement> AsRepair(IEnumerable<Statement> procedure) => WriteStatement.Limit(procedure,
+        () => view.Setback is null || MayRestoreTable ? Right.Deadline(HeldUntil) : TimeSpan.MinValue);
 
     /// <summary>The row gets the next number, so numbers keep rising, and it replaces whatever is left of the table.</summary>
     private IEnumerable<Statement> RestoreTable(Outcome outcome)
     {
-        foreach (var statement in view.Setback is null ? [] : Change(losses.Restore(Node), outcome))
+        if (!MayRestoreTable)
+            yield break;
+        foreach (var statement in outcome.Sequence(AwaitRestore, repair.Compare))
+            yield return statement;
+
+        // The setback may have been seen while a restore had only emptied the table.
+        var seen = view.Setback;
+        foreach (var statement in outcome.HasFailed ? [] : Verify([], outcome))
+            yield return statement;
+        if (!MayRestoreTable || ReferenceEquals(view.Setback, seen))
+            yield break;
+        foreach (var statement in AsRepair(Insert(losses.Restore(Node), outcome)))
             yield return statement;
     }
 
@@ -249,8 +313,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         var own = view.Table.Seats[Seat!.Index];
         Invariant.Require(own.Holder == process, "a hold is extended on the seat of another process");
-        if (ValidUntil(own, view.CurrentAt) is { } until && until > HeldUntil)
-            HeldUntil = until;
+        if (ValidUntil(own, view.CurrentAt) is { } until && until > _heldUntil)
+            _heldUntil = until;
     }
 
     private void Follow(SeatTable table)
@@ -260,20 +324,23 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         {
             case SeatPhase.Held when held?.TakenIn != Seat!.TakenIn:
                 End($"The seat {Seat.Name} was given up, because this process was paused or did not reach the database for "
-                    + "akka.consensus.seats.takeover-wait. Restart the process.");
+                    + "akka.consensus.seats.takeover-wait, or because the database was replaced. Restart the process.");
                 break;
             case SeatPhase.Choosing or SeatPhase.Waiting when held is not null:
                 Invariant.Require(Seat is null || Seat.Id == held.Id, "a process holds another seat than the one that gave it its id");
                 (Phase, Seat) = (SeatPhase.Held, held);
+                _enteredIn ??= held.TakenIn;
                 break;
             case SeatPhase.Choosing when table.Seats.FirstOrDefault(seat => seat.Successor == process) is { } reserved:
-                (Phase, Seat) = (SeatPhase.Waiting, reserved);
+                (Phase, Seat, _enteredIn) = (SeatPhase.Waiting, reserved, reserved.ReservedIn);
                 break;
             case SeatPhase.Waiting when !IsWorthWaitingFor(table.Seats.FirstOrDefault(seat => seat.Id == Seat!.Id)):
                 End($"This process has waited for the seat {Seat!.Name}, which is not available after all. Restart it to take another.");
                 break;
         }
 
+        if (Phase is SeatPhase.Waiting or SeatPhase.Held)
+            _entered = table;
         if (Phase == SeatPhase.Held && Borrowed is null)
             Loans.Follow(table, Seat!);
         if (HasOutlived)
@@ -341,12 +408,14 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     private IEnumerable<Statement> Change(SeatTable next, Outcome outcome)
     {
         if (ReferenceEquals(next, view.Table))
-            yield break;
+            return [];
         TableChange.Check(view.Table, next, process);
-        foreach (var statement in AwaitRestore(outcome))
-            yield return statement;
-        if (outcome.HasFailed)
-            yield break;
+        return WriteStatement.Limit(outcome.Sequence(AwaitRestore, _ => Insert(next, outcome)), () => view.WriteDeadline);
+    }
+
+    private IEnumerable<Statement> Insert(SeatTable next, Outcome outcome)
+    {
+        outcome.Failure = null;
         var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
         yield return insert;
         foreach (var statement in Verify([], outcome))

@@ -17,6 +17,8 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
 
     protected override string? Refusal => holder.Phase == SeatPhase.Ended ? holder.Loss ?? "The seat is released." : null;
 
+    private TimeSpan Deadline => Refusal is null ? holder.View.WriteDeadline : TimeSpan.MinValue;
+
     /// <summary>Copies a stream into <see cref="Rows"/>, unless it is there. The rows count once the primary has confirmed them.</summary>
     public IEnumerable<Statement> Load(string stream, Outcome outcome)
     {
@@ -39,6 +41,12 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
             yield return statement;
         if (outcome.HasFailed)
             yield break;
+        if (Math.Max(known, range.Highest) == holder.Seat.RowBase && holder.EndIfNeeded(stream))
+        {
+            outcome.Failure = Refusal;
+            yield break;
+        }
+
         Rows.Add(found);
         Rows.Use(stream, range.Highest);
         _loaded.Add(stream);
@@ -47,7 +55,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
     public override IEnumerable<Statement> Write(IReadOnlyList<RowBatch> batches, Outcome outcome)
     {
         RequireSeat();
-        foreach (var statement in base.Write(batches, outcome))
+        foreach (var statement in Limit(base.Write(batches, outcome)))
             yield return statement;
         if (outcome.HasFailed)
             _loaded.ExceptWith(batches.Select(batch => batch.Stream));
@@ -61,7 +69,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         if ((outcome.Failure = holder.Repair.IsIncomplete ? Incomplete : null) is not null)
             yield break;
         Rows.Forget(stream, upTo);
-        var delete = new DeleteRows(stream, upTo);
+        var delete = new DeleteRows(stream, upTo) { Deadline = Deadline };
         yield return delete;
         outcome.Fails(delete);
     }
@@ -92,7 +100,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         RequireSeat();
         if ((outcome.Failure = Refusal) is not null)
             yield break;
-        var store = new StoreSnapshot(stream, NextSnapshotNumber(), content);
+        var store = new StoreSnapshot(stream, NextSnapshotNumber(), content) { Deadline = Deadline };
         yield return store;
         if (outcome.Fails(store))
             yield break;
@@ -103,11 +111,11 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         holder.Repair.Snapshots.Replace([.. pieces, new Row(stream, store.Number, content)]);
 
         // The snapshot counts even if this fails.
-        yield return new DeleteOlderSnapshots(stream, store.Number);
+        yield return new DeleteOlderSnapshots(stream, store.Number) { Deadline = Deadline };
     }
 
     protected override IEnumerable<Statement> Prepare(bool isRetry, Outcome attempt) =>
-        isRetry || !holder.View.IsConnected || holder.Repair.IsIncomplete ? Verify([], attempt) : [];
+        isRetry || holder.View.IsDueAt(holder.View.Now) || holder.Repair.IsIncomplete ? Verify([], attempt) : [];
 
     /// <summary>
     /// Rule 3. A server that shows the new rows also shows every take before them, even if it is a standby. A later take precedes the
@@ -169,6 +177,8 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         if (!outcome.HasFailed && holder.Repair.IsIncomplete)
             outcome.Failure = Incomplete;
     }
+
+    private IEnumerable<Statement> Limit(IEnumerable<Statement> procedure) => WriteStatement.Limit(procedure, () => Deadline);
 
     private void RequireSeat() =>
         Invariant.Require(holder.MayOpenJournal || holder.Phase == SeatPhase.Ended, "a journal is used before its seat is taken");

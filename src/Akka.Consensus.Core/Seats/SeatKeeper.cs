@@ -14,7 +14,7 @@ internal sealed class SeatKeeper(SeatHolder holder)
     public SeatHolder Holder => holder;
 
     /// <summary>What to record with the release.</summary>
-    public Farewell Farewell { get; set; }
+    public Farewell Farewell { get => holder.HasLostJournal ? new Farewell(IsDamaged: true) : field; set; }
 
     /// <summary>Ends <see cref="Keep"/> after its present step.</summary>
     public void Stop() => _isStopped = holder.IsToldToStop = true;
@@ -50,7 +50,9 @@ internal sealed class SeatKeeper(SeatHolder holder)
     {
         var node = new ReadNode();
         yield return node;
-        holder.Node = node.Status;
+
+        // A stopped node no longer knows the sessions that a record of a loss must name.
+        holder.Node = node.Status with { LongestSession = new[] { node.Status.LongestSession, holder.Node.LongestSession }.Max() };
         holder.Repair.RequestAudit();
         for (var now = node.SentAt; now < node.SentAt + ReleaseTime;)
         {
@@ -60,7 +62,7 @@ internal sealed class SeatKeeper(SeatHolder holder)
             outcome.Failure = "Rows of the seat are missing.";
             foreach (var statement in MayRepair(now - node.SentAt) ? [] : holder.Release(Farewell, outcome))
                 yield return statement;
-            if (!outcome.HasFailed)
+            if (!outcome.HasFailed || holder.Right.MustNotWrite)
                 yield break;
             var pause = new Pause(ReleaseRetryInterval) { IsRandom = true };
             yield return pause;

@@ -110,7 +110,9 @@ internal class SeatLoans(long process, SeatSettings settings, SeatView view)
     private List<Seat> Complete(SeatTable table, ImmutableArray<NodeId> voters, List<Seat> planned)
     {
         var idle = table.Seats.Where(seat => voters.Contains(seat.Id) && !Runs(seat)).Except(planned).ToList();
-        var missing = idle.Count - ((voters.Length - 1) / 2);
+
+        // The id of a voter whose journal was lost may have no seat any more.
+        var missing = idle.Count + voters.Except(table.Seats.Select(seat => seat.Id)).Count() - ((voters.Length - 1) / 2);
         var free = idle.Where(MayBorrow).OrderBy(seat => (_takenIn.GetValueOrDefault(seat.Index), !table.Former.Contains(seat.Id)))
             .Take(missing).ToList();
         return free.Count == missing ? free : [];

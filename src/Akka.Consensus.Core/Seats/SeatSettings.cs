@@ -10,8 +10,14 @@ internal sealed record SeatSettings(TimeSpan TakeoverWait, double ClockDrift)
     /// <summary>The streams of a seat's journal that unfinished transactions may need, without the seat's prefix.</summary>
     public ImmutableArray<string> TransactionStreams { get; init; } = [];
 
+    /// <summary>The stream that has rows from the first start of a node on, without the seat's prefix.</summary>
+    public string LogStream { get; init; } = "";
+
     /// <summary>The time between two reads of a holder.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a running process usually takes to see a change and to answer it.</summary>
+    public TimeSpan AnswerTime => 3 * PollInterval;
 
     /// <summary>How long a running process may take to answer. Only availability depends on it.</summary>
     public TimeSpan Patience => TimeSpan.FromTicks(Math.Min(10 * PollInterval.Ticks, TakeoverWait.Ticks / 2));
@@ -23,6 +29,9 @@ internal sealed record SeatSettings(TimeSpan TakeoverWait, double ClockDrift)
     public TimeSpan AuditInterval => 6 * Patience;
 
     public CommitTimes Commits { get; init; } = new();
+
+    /// <summary>For how long after a check a process may send writes (rule 13). The next check has ended by then.</summary>
+    public TimeSpan WriteWindow => TimeSpan.FromTicks(Math.Min((RenewInterval + Commits.UpdateTimeout).Ticks, TakeoverWait.Ticks));
 
     /// <summary>How long an update confirms a hold, from the moment at which it was sent (rule 4).</summary>
     public TimeSpan Validity => TakeoverWait * (1 - 2 * ClockDrift);

@@ -11,7 +11,7 @@ namespace Akka.Consensus.Core.Seats;
 /// </summary>
 /// <remarks>
 /// The table's copy of the voters may lag, so it only guides the choice of a seat. A seat's journal is deleted only after the log has
-/// removed its id, and only if it has no transactions or has handed them over.
+/// removed its id, and only if it has no transactions or has handed them over. A spare seat without a journal gets a new id.
 /// </remarks>
 internal sealed record SeatTable
 {

@@ -9,6 +9,9 @@ internal class SeatView(SeatSettings settings)
     public const int KeptRows = 32;
 
     private readonly Dictionary<int, (long Row, TimeSpan Since)> _challenges = [];
+
+    // The last versions of seats whose holder has changed since.
+    private readonly Queue<Seat> _formerTakes = new();
     private byte[] _row = [];
     private long? _firstNumber;
     private TimeSpan _connectedSince;
@@ -25,14 +28,17 @@ internal class SeatView(SeatSettings settings)
     /// <inheritdoc cref="CheckRows.HasStandby"/>
     public bool HasStandby { get; private set; }
 
-    /// <summary>Why the primary lacks <see cref="Table"/>; null if it does not.</summary>
-    public LossCause? Setback { get; private set; }
+    /// <summary>Null unless the primary lacks <see cref="Table"/>.</summary>
+    public Setback? Setback { get; private set; }
 
     /// <summary>When the last successful statement ended.</summary>
     public TimeSpan Now { get; private set; }
 
     /// <summary>A time after which <see cref="Table"/> was still the primary's last row.</summary>
     public TimeSpan CurrentAt { get; private set; }
+
+    /// <summary>Rule 13: the time by which a write must leave the process. After a longer pause, it could land in another history.</summary>
+    public virtual TimeSpan WriteDeadline => IsConnected ? CurrentAt + settings.WriteWindow : TimeSpan.MinValue;
 
     /// <summary>Why the table cannot be trusted any more; null if it can. That is final.</summary>
     public string? Loss { get; private set; }
@@ -46,9 +52,12 @@ internal class SeatView(SeatSettings settings)
     /// </summary>
     public bool IsRecent(long row) => row > _firstNumber;
 
+    /// <summary>Whether this process has seen the take that a seat shows. A restored database may have had takes of its own.</summary>
+    public virtual bool KnowsTake(Seat seat) => Table.Seats.Concat(_formerTakes)
+        .Any(known => (known.Id, known.TakenIn) == (seat.Id, seat.TakenIn) && (seat.IsFree || seat.Holder == known.Holder));
+
     /// <summary>Whether <see cref="Poll"/> is not enough at a time. A standby may hide a change indefinitely.</summary>
-    public bool IsDueAt(TimeSpan time) =>
-        !IsConnected || _mayHaveChanged || Setback is not null || time - CurrentAt >= settings.RenewInterval;
+    public bool IsDueAt(TimeSpan time) => !IsConnected || _mayHaveChanged || time - CurrentAt >= settings.RenewInterval;
 
     /// <summary>Whether the other processes have had time to answer since a moment, as far as this one had the database itself.</summary>
     public bool HasWaited(TimeSpan? since) => HasWaited(since, settings.Patience);
@@ -57,7 +66,7 @@ internal class SeatView(SeatSettings settings)
     public bool HasWaited(TimeSpan? since, TimeSpan length) => Now - since >= length && Now - _connectedSince >= length;
 
     /// <summary>Whether a seat's holder has left a challenge unanswered. One that runs answers with its next poll.</summary>
-    public bool IsSilent(Seat seat) => seat.Wait - RemainingWait(seat) >= 3 * settings.PollInterval;
+    public bool IsSilent(Seat seat) => seat.Wait - RemainingWait(seat) >= settings.AnswerTime;
 
     /// <summary>Whether the wait for a seat's last challenge has just ended.</summary>
     public bool HasJustTimedOut(Seat seat) => _challenges.TryGetValue(seat.Index, out var seen)
@@ -132,9 +141,12 @@ internal class SeatView(SeatSettings settings)
             outcome.Failure = "The table of seats has changed while it was read.";
         else if (check.Number < known.Number || (check.Number == known.Number && check.Row?.SequenceEqual(knownRow) == false))
             FallBehind(check, known, outcome);
-        else if (Parse(check, outcome) is { } table)
+        else if ((check.Number > Table.Number ? Parse(check, outcome) : Table) is { } table)
             Observe(table, check);
     }
+
+    /// <summary>Makes the next check accept whatever table the primary has.</summary>
+    public void Forget() => (Table, _row, Setback) = (SeatTable.Empty, [], null);
 
     /// <summary>Rule 1. The holder sent its last confirmation before the challenge was written, and so before it was seen.</summary>
     /// <remarks>After an outage all challenges are old. Then the holders get a moment to answer.</remarks>
@@ -150,18 +162,22 @@ internal class SeatView(SeatSettings settings)
 
     private void FallBehind(CheckSeats check, SeatTable known, Outcome outcome)
     {
-        outcome.Failure = "The database has an older table of seats than before.";
+        if (Parse(check, outcome) is not { } found)
+            return;
+        outcome.Failure = "The database has an older table of seats than before, or another one.";
 
         // Otherwise another statement has found a later row in the meantime.
-        if (Table.Number == known.Number)
-            Setback = check.Number == 0 ? LossCause.StreamEmptied : LossCause.LostCommits;
+        if (Table.Number != known.Number)
+            return;
+        Advance(check.AnsweredAt);
+        (Setback, IsConnected) = (new Setback(found, Setback?.Since ?? Now, check.SentAt), false);
     }
 
     private SeatTable? Parse(CheckSeats check, Outcome outcome)
     {
         try
         {
-            return check.Number <= Table.Number ? Table : SeatTable.Parse(check.Number, check.Row ?? []);
+            return check.Number == 0 ? SeatTable.Empty : SeatTable.Parse(check.Number, check.Row ?? []);
         }
         catch (InvariantException unreadable)
         {
@@ -178,6 +194,19 @@ internal class SeatView(SeatSettings settings)
         Now = now > Now ? now : Now;
     }
 
+    private void Replace(SeatTable table, byte[] row)
+    {
+        foreach (var (old, seat) in Table.Seats.Zip(table.Seats))
+        {
+            if ((old.Holder, old.TakenIn) != (seat.Holder, seat.TakenIn))
+                _formerTakes.Enqueue(old);
+        }
+
+        while (_formerTakes.Count > 2 * KeptRows)
+            _formerTakes.Dequeue();
+        (Table, _row) = (table, row);
+    }
+
     // Checks overlap. A higher row than that of this check became the last one even later, so the check's time holds for it too.
     private void Observe(SeatTable table, CheckSeats check)
     {
@@ -187,7 +216,7 @@ internal class SeatView(SeatSettings settings)
         if (!IsConnected)
             (IsConnected, _connectedSince) = (true, Now);
         if (table.Number > Table.Number)
-            (Table, _row) = (table, check.Row!);
+            Replace(table, check.Row!);
         HasStandby = check.HasStandby;
         foreach (var seat in table.Seats.Where(seat => seat.ChallengedIn != 0 && RemainingWait(seat) is null))
             _challenges[seat.Index] = (seat.ChallengedIn, Now - seat.Waited);

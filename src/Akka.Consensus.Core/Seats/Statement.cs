@@ -18,6 +18,23 @@ internal abstract class Statement
     public TimeSpan Duration => AnsweredAt - SentAt;
 }
 
+/// <summary>Changes rows, without a condition on what else the database has.</summary>
+internal abstract class WriteStatement : Statement
+{
+    /// <summary>From this time on it fails without being sent, because the database may have been replaced since the last check.</summary>
+    public TimeSpan Deadline { get; set; } = TimeSpan.MaxValue;
+
+    /// <summary>Gives each write of a procedure the deadline that applies when it is due.</summary>
+    public static IEnumerable<Statement> Limit(IEnumerable<Statement> procedure, Func<TimeSpan> deadline)
+    {
+        foreach (var statement in procedure)
+        {
+            (statement as WriteStatement)?.Deadline = deadline();
+            yield return statement;
+        }
+    }
+}
+
 /// <summary>Asks for the highest number that a stream has ever had. Deleting rows does not lower it.</summary>
 internal sealed class ReadHighest(string stream) : Statement
 {
@@ -57,12 +74,12 @@ internal sealed class FindSeatRows : Statement
 internal sealed class RequireIndex : Statement;
 
 /// <summary>Inserts consecutive rows atomically. The unique index refuses a number that is in use, but not that of a deleted row.</summary>
-internal sealed class InsertRows(RowBatch batch) : Statement
+internal sealed class InsertRows(RowBatch batch) : WriteStatement
 {
     public RowBatch Batch => batch;
 }
 
-internal sealed class DeleteRows(string stream, long upTo) : Statement
+internal sealed class DeleteRows(string stream, long upTo) : WriteStatement
 {
     public string Stream => stream;
 
@@ -70,7 +87,7 @@ internal sealed class DeleteRows(string stream, long upTo) : Statement
 }
 
 /// <summary>The snapshot with the highest number is the latest.</summary>
-internal sealed class StoreSnapshot(string stream, long number, byte[] content) : Statement
+internal sealed class StoreSnapshot(string stream, long number, byte[] content) : WriteStatement
 {
     public string Stream => stream;
 
@@ -79,7 +96,7 @@ internal sealed class StoreSnapshot(string stream, long number, byte[] content) 
     public byte[] Content => content;
 }
 
-internal sealed class DeleteOlderSnapshots(string stream, long number) : Statement
+internal sealed class DeleteOlderSnapshots(string stream, long number) : WriteStatement
 {
     public string Stream => stream;
 

@@ -45,6 +45,17 @@ internal sealed class ReplicaFaults(ReplicaSet replicas)
         });
     }
 
+    public void Pause(SeatProcess process)
+    {
+        if (IsOver)
+            return;
+        var (length, stopsClock) = (DrawLength(), Random.Chance(World.Plan.Rates[Fault.ExcessiveDrift]));
+        var fault = stopsClock ? Fault.ExcessiveDrift : Fault.NodePause;
+        World.Faults.Note(fault, process.Name, $"pauses for {length / Schedule.Millisecond} ms");
+        process.Pause(length, stopsClock);
+        Replace(process, away: length);
+    }
+
     private void Repeat(Fault fault, Action<SeatProcess> strike) => Repeat(fault, () =>
     {
         if (replicas.Processes.Count > 0)
@@ -144,17 +155,6 @@ internal sealed class ReplicaFaults(ReplicaSet replicas)
             Pause(process);
         else
             process.OnNextStatement = () => Pause(process);
-    }
-
-    private void Pause(SeatProcess process)
-    {
-        if (IsOver)
-            return;
-        var (length, stopsClock) = (DrawLength(), Random.Chance(World.Plan.Rates[Fault.ExcessiveDrift]));
-        var fault = stopsClock ? Fault.ExcessiveDrift : Fault.NodePause;
-        World.Faults.Note(fault, process.Name, $"pauses for {length / Schedule.Millisecond} ms");
-        process.Pause(length, stopsClock);
-        Replace(process, away: length);
     }
 
     /// <summary>The orchestrator may give up on a process, and start another. Its signal arrives only when the process is back.</summary>

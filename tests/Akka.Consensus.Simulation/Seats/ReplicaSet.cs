@@ -21,11 +21,12 @@ internal sealed class ReplicaSet
         (World, Plan, Cores, Wanted, _create) = (world, plan, cores, plan.Replicas, create);
         Settings = new SeatSettings(TimeSpan.FromMicroseconds(plan.Wait), world.Plan.Drift / 1e6)
         {
+            LogStream = SeatProcess.LogStream,
             TransactionStreams = SeatProcess.TransactionStreams,
             Commits = new CommitTimes { UpdateTimeout = TimeSpan.FromMicroseconds(SimulatedDatabase.Timeout) },
         };
         Database = new SimulatedDatabase(world, 2 * plan.Wait, world.Plan.Rates[Fault.LostStandby] > 0 && world.Random.Percent(40));
-        Checker = new SeatsChecker(this, membership);
+        (Checker, Histories) = (new SeatsChecker(this, membership), new HistoryChecker(this));
         Database.Servers.Changed += Checker.Changed;
     }
 
@@ -44,16 +45,19 @@ internal sealed class ReplicaSet
 
     public SeatsChecker Checker { get; }
 
+    public HistoryChecker Histories { get; }
+
     /// <summary>The running processes, and those that have only just exited.</summary>
     public List<SeatProcess> Processes { get; } = [];
 
-    /// <summary>The processes, and the seats that they have borrowed.</summary>
-    public IEnumerable<SeatProcess> Holders => Processes.SelectMany(process => process.Borrowed.Prepend(process));
+    /// <summary>The processes of the present database, and the seats that they have borrowed.</summary>
+    public IEnumerable<SeatProcess> Holders =>
+        Processes.Where(process => !process.IsOutsider).SelectMany(process => process.Borrowed.Prepend(process));
 
-    /// <summary>The names of all processes of the run.</summary>
-    public Dictionary<long, string> Names { get; } = [];
+    /// <summary>All processes of the run, by their ids.</summary>
+    public Dictionary<long, SeatProcess> All { get; } = [];
 
-    public string NextName => $"p{Names.Count + 1}";
+    public string NextName => $"p{All.Count + 1}";
 
     /// <summary>The number of replicas that the orchestrator keeps.</summary>
     public int Wanted { get; set; }
@@ -104,7 +108,7 @@ internal sealed class ReplicaSet
     private void Start()
     {
         var process = _create(this, NextName);
-        Names.Add(process.Id, process.Name);
+        All.Add(process.Id, process);
         Processes.Add(process);
 
         // A restarted container finds the lock file of its predecessor.

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Consensus.Core.Seats;
 
 namespace Akka.Consensus.Simulation.Seats;
@@ -6,7 +7,10 @@ namespace Akka.Consensus.Simulation.Seats;
 internal sealed class RowLosses(ReplicaSet replicas, Prng random)
 {
     public const string Repairs = "running replicas record a loss of rows, and write them again";
+    public const string GivesWay = "a process exits if the database has another history";
     public const string NoFounding = "a process exits if seats have rows but no table";
+
+    private readonly DataLoss? _earlier = replicas.Checker.Table.Loss;
 
     private DatabaseContent Content => replicas.Database.Content;
 
@@ -14,7 +18,8 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
     public long Patience => (long)(replicas.Settings.AuditInterval * 2).TotalMicroseconds + 10 * Schedule.Second;
 
     /// <summary>Whether each holder has the database's confirmation for all its rows, and the database has all that have counted.</summary>
-    public bool IsRepaired => replicas.Checker.IsComplete(Content) && replicas.Checker.Table.Loss is null or { IsRepaired: true }
+    public bool IsRepaired => replicas.Checker.IsComplete(Content)
+        && (replicas.Checker.Table.Loss is { IsRepaired: true } || replicas.Checker.Table.Loss == _earlier)
         && replicas.Holders.All(process => !process.Holder.Repair.IsIncomplete);
 
     /// <summary>A failover to a standby that lags, or a restore. Behind a pooler, no statement fails.</summary>
@@ -43,7 +48,28 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
         replicas.Checker.Lose();
     }
 
-    /// <summary>The same job deletes the whole table of seats, while no replica runs.</summary>
+    /// <summary>An operator empties the tables. Nobody has the rows of the free seats.</summary>
+    public void Wipe()
+    {
+        AwaitReaders();
+        replicas.World.Faults.Note(Fault.WipedDisk, "database", "loses all rows");
+        replicas.Database.Restore(DatabaseContent.Empty, keepsStatements: true);
+        replicas.Checker.Lose();
+    }
+
+    /// <summary>A partial copy of another database has rows under the same numbers, but no table of seats.</summary>
+    public void LoadForeignRows()
+    {
+        replicas.IsSuspended = true;
+        var streams = Content.Streams.Keys.Where(name => name != SeatTable.Stream);
+        var copy = streams.Aggregate(DatabaseContent.Empty, (content, name) => content.With(name, Content[name] with
+        {
+            Rows = Content[name].Rows.ToImmutableSortedDictionary(row => row.Key, row => (byte[])[.. row.Value, 0]),
+        }));
+        new DatabaseSwap(replicas).Begin(copy, new SeatHistory(), outlastsHolds: false);
+    }
+
+    /// <summary>A clean-up job deletes the whole table of seats, while no replica runs.</summary>
     public void DeleteTable()
     {
         replicas.World.Faults.Note(Fault.WipedDisk, "database", "loses the table of seats");

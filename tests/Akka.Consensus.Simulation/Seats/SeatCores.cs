@@ -39,6 +39,16 @@ internal enum SeatFlaw
     FreesARunningLoan,
     NeverReturns,
     BorrowsOnlyTheLog,
+    RepairsWithoutAHold,
+    RepairsBeforeItsTake,
+    RepairsOverUnknownTakes,
+    RowsNotCompared,
+    WritesAfterAPause,
+    NeverGivesWay,
+    LossNotReported,
+    ContactsAnyRecentAddress,
+    EmptyVoterStarts,
+    EmptySpareKeepsItsId,
     DiscardsMembers,
     DiscardsTransactions,
     NeverReleases,
@@ -66,11 +76,12 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             settings = settings with { ClockDrift = 0 };
         settings = settings with { Commits = TimesOf(settings) };
         var view = new WrongView(settings, flaw);
-        var repair = flaw == SeatFlaw.NeverAudits ? new NoAudit(settings, view) : new RowRepair(settings, view);
+        var repair = new WrongRepair(settings, view, flaw);
         return new WrongHolder(process, settings, view, new WrongChoice(process, settings, view, flaw), repair,
             new WrongResponse(process, settings, view, repair, flaw), flaw)
         {
             Borrowed = borrowed,
+            Right = new WrongRight(settings, view, repair, flaw),
             Loans = new WrongLoans(process, settings, view, seat => NewHolder(process, settings, seat), flaw),
         };
     }
@@ -85,9 +96,26 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         _ => settings.Commits,
     };
 
-    private sealed class NoAudit(SeatSettings settings, SeatView view) : RowRepair(settings, view)
+    private sealed class WrongRepair(SeatSettings settings, SeatView view, SeatFlaw flaw) : RowRepair(settings, view)
     {
-        public override bool IsAuditDue => IsIncomplete;
+        public override bool IsAuditDue => flaw == SeatFlaw.NeverAudits ? IsIncomplete : base.IsAuditDue;
+
+        public override IEnumerable<Statement> Compare(Outcome outcome) => flaw == SeatFlaw.RowsNotCompared ? [] : base.Compare(outcome);
+    }
+
+    private sealed class WrongRight(SeatSettings settings, SeatView view, RowRepair repair, SeatFlaw flaw)
+        : RepairRight(settings, view, repair)
+    {
+        public override string? FindRefusal(Seat? held, TimeSpan heldUntil) =>
+            flaw == SeatFlaw.NeverGivesWay ? null : base.FindRefusal(held, heldUntil);
+
+        public override TimeSpan Deadline(TimeSpan heldUntil) =>
+            base.Deadline(flaw == SeatFlaw.RepairsWithoutAHold ? TimeSpan.MaxValue : heldUntil);
+
+        protected override bool HasHold(TimeSpan time, TimeSpan heldUntil) =>
+            flaw == SeatFlaw.RepairsWithoutAHold || base.HasHold(time, heldUntil);
+
+        protected override bool HasTake(SeatTable found, Seat own) => flaw == SeatFlaw.RepairsBeforeItsTake || base.HasTake(found, own);
     }
 
     private sealed class WrongResponse(long process, SeatSettings settings, SeatView view, RowRepair repair, SeatFlaw flaw)
@@ -98,6 +126,9 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         public override bool MayRewrite => flaw != SeatFlaw.NeverRewrites && base.MayRewrite;
 
         public override bool HasOutlived(long openedIn) => flaw != SeatFlaw.SurvivorsOutliveARollback && base.HasOutlived(openedIn);
+
+        public override SeatTable Report(SeatTable table, NodeStatus node) =>
+            flaw == SeatFlaw.LossNotReported ? table : base.Report(table, node);
     }
 
     private sealed class WrongLoans(long process, SeatSettings settings, SeatView view, Func<Seat, SeatHolder> newHolder, SeatFlaw flaw)
@@ -127,6 +158,10 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
 
     private sealed class WrongView(SeatSettings settings, SeatFlaw flaw) : SeatView(settings)
     {
+        public override TimeSpan WriteDeadline => flaw == SeatFlaw.WritesAfterAPause ? TimeSpan.MaxValue : base.WriteDeadline;
+
+        public override bool KnowsTake(Seat seat) => flaw == SeatFlaw.RepairsOverUnknownTakes || base.KnowsTake(seat);
+
         protected override bool IsAbandoned(Seat seat) => flaw switch
         {
             SeatFlaw.TakesEarly => RemainingWait(seat) <= seat.Wait / 2,
@@ -152,12 +187,13 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         protected override IEnumerable<Statement> FindRemains(Outcome outcome) =>
             flaw == SeatFlaw.FoundsBesideRemains ? [] : base.FindRemains(outcome);
 
-        protected override Seat Reuse(Seat spare, long row) => base.Reuse(flaw switch
+        protected override Seat Reuse(Seat spare, long row) => flaw switch
         {
-            SeatFlaw.DiscardsMembers => spare with { IsRemoved = true, IsHandedOver = true },
-            SeatFlaw.DiscardsTransactions => spare with { IsHandedOver = true },
-            _ => spare,
-        }, row);
+            SeatFlaw.DiscardsMembers => base.Reuse(spare with { IsRemoved = true, IsHandedOver = true }, row),
+            SeatFlaw.DiscardsTransactions => base.Reuse(spare with { IsHandedOver = true }, row),
+            SeatFlaw.EmptySpareKeepsItsId when !spare.IsRemoved => spare,
+            _ => base.Reuse(spare, row),
+        };
     }
 
     private sealed class WrongHolder(long process, SeatSettings settings, SeatView view, SeatChoice choice, RowRepair repair,
@@ -166,6 +202,12 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         public override bool MayOpenJournal => base.MayOpenJournal || (flaw == SeatFlaw.ReadsFirst && Phase == SeatPhase.Waiting);
 
         public override bool IsFounder => flaw == SeatFlaw.AnyIdOfTheFirstSeatFounds ? Seat?.Index == 0 : base.IsFounder;
+
+        public override IEnumerable<Seat> Peers => flaw == SeatFlaw.ContactsAnyRecentAddress
+            ? View.Table.Seats.Where(seat => seat.Address.Length > 0 && View.IsRecent(seat.AnsweredIn))
+            : base.Peers;
+
+        public override bool EndIfNeeded(string stream) => flaw != SeatFlaw.EmptyVoterStarts && base.EndIfNeeded(stream);
 
         protected override void EndBeforeRelease()
         {

@@ -13,6 +13,9 @@ internal abstract class SeatProcess
     /// <summary>The stream that has the snapshots.</summary>
     public const string SnapshotStream = nameof(Core.Role.Learner);
 
+    /// <inheritdoc cref="SeatSettings.LogStream"/>
+    public const string LogStream = nameof(Core.Role.Acceptor);
+
     private const long LongestShutdown = 2 * Schedule.Second;
 
     private readonly SeatKeeper _keeper;
@@ -68,7 +71,16 @@ internal abstract class SeatProcess
     /// <summary>The seats that this replica has borrowed, and not yet returned.</summary>
     public IEnumerable<SeatProcess> Borrowed => _borrowed.Where(seat => seat.IsUp);
 
-    public bool IsUp { get; private set; } = true;
+    public bool IsUp => ExitedAt is null;
+
+    /// <summary>In real time.</summary>
+    public long StartedAt { get; private set; }
+
+    /// <inheritdoc cref="StartedAt"/>
+    public long? ExitedAt { get; private set; }
+
+    /// <summary>Whether the database has been replaced by one without its seat or its rows. It then takes no part in the group.</summary>
+    public bool IsOutsider { get => field || Owner is { IsOutsider: true }; set; }
 
     public bool IsPaused => World.Schedule.Now < _pausedUntil;
 
@@ -93,7 +105,7 @@ internal abstract class SeatProcess
     public long HoldEndsAt => World.Schedule.Now + _clock.Real((long)(Holder.HeldUntil - Now).TotalMicroseconds);
 
     /// <summary>Whether its node takes part in the group.</summary>
-    public bool IsActive => HasHold && HasRecovered && !IsPaused && !IsLeaving;
+    public bool IsActive => HasHold && HasRecovered && !IsPaused && !IsLeaving && !IsOutsider;
 
     /// <summary>When its clock has last resumed, or will, in real time; null if the clock has never stopped.</summary>
     public long? ClockResumesAt { get; private set; }
@@ -118,6 +130,7 @@ internal abstract class SeatProcess
     public virtual void Start(IEnumerable<long> proofs)
     {
         World.Trace.Note(Name, "starts");
+        StartedAt = World.Schedule.Now;
         _proofs.UnionWith(proofs);
         Run(Keep(), mayWakeUp: true);
     }
@@ -127,7 +140,7 @@ internal abstract class SeatProcess
         if (!IsUp)
             return;
         World.Trace.Note(Name, how);
-        IsUp = false;
+        ExitedAt = World.Schedule.Now;
         StopNode();
         _borrowed.ForEach(seat => seat.Exit(how));
     }
@@ -346,6 +359,7 @@ internal abstract class SeatProcess
             answered?.SentAt = Now;
         var next = run.Resume(Now);
         Replicas.Checker.Stepped(this, next);
+        Replicas.Histories.Stepped(this, next);
         if (Holder.Loss is not null)
             Fail();
         if (next is null)

@@ -42,6 +42,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     // The content at the moment when a process lost its seat, or released it.
     private readonly Dictionary<(long Process, int Index, long TakenIn), DatabaseContent> _fences = [];
 
+    private readonly List<SeatHistory> _abandoned = [];
     private long? _lostAt;
 
     // Whether a row of the table was written on top of an older one than the last, after a loss.
@@ -59,8 +60,16 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     /// <summary>The database has lost rows under running processes.</summary>
     public void Lose() => _lostAt = World.Schedule.Now;
 
-    /// <summary>No process runs that remembers anything after this history.</summary>
-    public void GoBackTo(SeatHistory history) => (History, MayLoseVotes, _isForked) = (history, false, false);
+    /// <summary>Only outsiders still remember what has counted in the present history.</summary>
+    public void GoBackTo(SeatHistory history)
+    {
+        _abandoned.Add(History);
+        (History, MayLoseVotes, _isForked) = (history, false, false);
+    }
+
+    /// <summary>What a row of the table of seats has been, in this history and in those that restores have abandoned.</summary>
+    public IEnumerable<SeatTable> Versions(long row) =>
+        _abandoned.Prepend(History).Select(history => history.Tables.GetValueOrDefault(row)).OfType<SeatTable>();
 
     /// <summary>Whether a database has the table, and all that counts of the held seats.</summary>
     public bool IsComplete(DatabaseContent content) => content[SeatTable.Stream].Highest == Table.Number
@@ -91,8 +100,10 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     /// <summary>A procedure has run up to its next statement, or to its end.</summary>
     public void Stepped(SeatProcess process, Statement? next)
     {
+        if (process.IsOutsider)
+            return;
         var (holder, seen) = (process.Holder, process.Holder.View.Table);
-        if (next is CheckSeats && History.Tables.GetValueOrDefault(seen.Number)?.Seats.SequenceEqual(seen.Seats) != true)
+        if (next is CheckSeats && !Versions(seen.Number).Any(table => table.Seats.SequenceEqual(seen.Seats)))
             Violate(Original, $"{process.Name} trusts a row {seen.Number} that never was the table of seats");
         if (process.HasHold)
             CheckHold(process);
@@ -108,7 +119,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     public void Recovered(SeatProcess process, IReadOnlyList<string> streams)
     {
         // A process that has lost its seat again may read before its successor writes. Nothing that it does counts.
-        if (_fences.ContainsKey(TenureOf(process)))
+        if (process.IsOutsider || _fences.ContainsKey(TenureOf(process)))
             return;
         var id = process.Holder.Seat!.Id;
         foreach (var batch in streams.Select(stream => History.Rows.GetValueOrDefault((id, stream))).OfType<RowBatch>())
@@ -122,12 +133,14 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     /// <summary>A process has read a snapshot of some age, or 0 for none.</summary>
     public void Loaded(SeatProcess process, long age)
     {
-        if (!_fences.ContainsKey(TenureOf(process)))
+        if (!process.IsOutsider && !_fences.ContainsKey(TenureOf(process)))
             CheckSnapshot(process.Holder.Seat!, age);
     }
 
     public void Counted(SeatProcess process, RowBatch batch, long begunAt)
     {
+        if (process.IsOutsider)
+            return;
         if (_fences.TryGetValue(TenureOf(process), out var fence) && !fence[batch.Stream].Includes(batch))
             ViolateForVotes(Fenced, $"{process.Name} counts row {batch.Last} of {batch.Stream}, stored after it had lost the seat");
         var (stored, previous) = (replicas.Database.Content[batch.Stream], batch.First - 1);
@@ -142,6 +155,8 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
 
     public void Saved(SeatProcess process, long age)
     {
+        if (process.IsOutsider)
+            return;
         var seat = process.Holder.Seat!;
         if (_fences.TryGetValue(TenureOf(process), out var fence) && AgeOf(seat, fence) < age)
             ViolateForVotes(Fenced, $"{process.Name} counts a snapshot that was stored after it had lost the seat");
@@ -219,6 +234,8 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     private void CheckDiscard(Seat seat)
     {
         World.Probes.Hit(SeatsProbe.SeatGotANewId);
+        if (!History.Rows.Any(last => last.Key.Id == seat.Id && replicas.Database.Content[last.Key.Stream].Highest > seat.RowBase))
+            return;
         var hasTransactions = replicas.Settings.TransactionStreams.Any(name => History.Rows.ContainsKey((seat.Id, seat.Prefix + name)));
         if (!membership().Retired.Contains(seat.Id))
             Violate(Kept, $"the journal of {seat.Id} is discarded, although the group has not removed it");
@@ -235,7 +252,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         ];
         return string.Join(' ', marks.Where(mark => mark.Applies).Select(mark => mark.Text));
 
-        string NameOf(long process) => process == 0 ? "free" : replicas.Names[process];
+        string NameOf(long process) => process == 0 ? "free" : replicas.All[process].Name;
     }
 
     private void ViolateForVotes(string rule, string what)

@@ -20,6 +20,9 @@ internal enum SeatsProbe
     LostCommitsWereRecorded,
     DeletedRowsWereRecorded,
     SurvivorExitedForARollback,
+    ProcessLeftARestoredDatabase,
+    StragglerExitedWithoutARepair,
+    VoterFoundItsJournalEmpty,
 }
 
 internal static class SeatsProbes
@@ -30,5 +33,8 @@ internal static class SeatsProbes
         ("was given up", SeatsProbe.HolderLearnedOfItsTakeover),
         ("not available after all", SeatsProbe.ReservationWasInVain),
         ("too few voters still had them", SeatsProbe.SurvivorExitedForARollback),
+        ("was restored or replaced", SeatsProbe.ProcessLeftARestoredDatabase),
+        ("while this process was paused", SeatsProbe.StragglerExitedWithoutARepair),
+        ("has lost the journal", SeatsProbe.VoterFoundItsJournalEmpty),
     ];
 }

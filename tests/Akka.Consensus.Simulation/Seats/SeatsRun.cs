@@ -20,11 +20,10 @@ internal sealed class SeatsRun
 
     private const long Second = Schedule.Second;
 
-    private readonly List<Dump> _dumps = [];
     private readonly ReplicaSet _replicas;
     private readonly ReplicaFaults _faults;
     private readonly SeatedNodes _group;
-    private bool _isRestoring;
+    private readonly Restores _restores;
 
     public SeatsRun(RunRequest request, SeatCores cores)
     {
@@ -34,9 +33,8 @@ internal sealed class SeatsRun
         _replicas = new ReplicaSet(new World(request, request.Changes.Apply(plan.Faults)), plan, cores, () => _group!.Membership,
             (replicas, name) => new StandInProcess(replicas, name, _group!, load));
         (_faults, _group) = (new ReplicaFaults(_replicas), new SeatedNodes(_replicas));
+        _restores = new Restores(_replicas, _group, _faults);
     }
-
-    private sealed record Dump(DatabaseContent Content, SeatHistory Seats, GroupHistory Group);
 
     private World World => _replicas.World;
 
@@ -61,9 +59,9 @@ internal sealed class SeatsRun
         _replicas.Begin(Tick);
         _faults.Begin();
         _faults.Repeat(Fault.FlippedBit, _group.Damage);
-        _faults.Repeat(Fault.RevertedDisk, Restore);
+        _faults.Repeat(Fault.RevertedDisk, _restores.Restore);
         World.PassUntil(World.Plan.FaultyTime);
-        while (_isRestoring)
+        while (_restores.IsRestoring)
             World.Pass(Second);
         _faults.End();
         _replicas.Wanted = Math.Max(_replicas.Wanted, 1);
@@ -85,43 +83,7 @@ internal sealed class SeatsRun
     private void Tick()
     {
         _group.Tick();
-        if (Random.Percent(3) && !_isRestoring)
-            _dumps.Add(new Dump(Database.Content, Checker.History, _group.History));
-    }
-
-    /// <summary>The operator may forget to stop the replicas first. That is noticed later, and the restore is repeated properly.</summary>
-    private void Restore()
-    {
-        if (_isRestoring || _dumps.Count == 0)
-            return;
-        var kept = (int)Random.Between(Math.Max(1, _dumps.Count - 2), _dumps.Count);
-        _dumps.RemoveRange(kept, _dumps.Count - kept);
-        _isRestoring = true;
-        var isCareless = Random.Percent(60);
-        if (isCareless)
-        {
-            Load(keepsStatements: Random.Percent(50));
-            Checker.Lose();
-            Checker.MayLoseVotes = true;
-        }
-
-        World.Schedule.After(isCareless ? Random.Between(Wait, 3 * Wait) : 0, () =>
-        {
-            Processes.ForEach(process => process.Exit("is stopped for the restore"));
-            _replicas.IsSuspended = true;
-            Load(keepsStatements: false);
-            Checker.GoBackTo(_dumps[^1].Seats);
-            _group.History = _dumps[^1].Group;
-            World.Schedule.After(Second, () => _isRestoring = _replicas.IsSuspended = false);
-        });
-
-        void Load(bool keepsStatements)
-        {
-            World.Faults.Note(Fault.RevertedDisk, "database", "is restored");
-            Database.Restore(_dumps[^1].Content, keepsStatements);
-            if (!keepsStatements)
-                Database.TakeAway(Random.Between(2 * Second, Wait));
-        }
+        _restores.Tick();
     }
 
     /// <summary>The successors of all replicas then read what was written again.</summary>
@@ -138,7 +100,16 @@ internal sealed class SeatsRun
 
         // A row may count whose confirmation was just on its way.
         World.Pass(Second);
-        if (!Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired) || !Scale(0) || !Scale(3) || !Scale(0))
+        if (!Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired) || !Scale(0) || !Scale(3))
+            return;
+        if (Random.Percent(20))
+        {
+            losses.LoadForeignRows();
+            Demand(RowLosses.GivesWay, 2 * Wait, () => Processes.Count == 0);
+            return;
+        }
+
+        if (!Scale(0))
             return;
         losses.DeleteTable();
         _replicas.Wanted = 1;

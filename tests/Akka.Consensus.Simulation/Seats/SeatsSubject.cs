@@ -9,13 +9,15 @@ internal sealed class SeatsSubject : Subject
 
     public override string Unit => "configurations begun";
 
-    public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<SeatsProbe>()];
+    public override IReadOnlyList<Enum> Probes { get; } =
+        [.. Kit.Probes.Of<SeatsProbe>().Except([SeatsProbe.SurvivorExitedForARollback, SeatsProbe.VoterFoundItsJournalEmpty])];
 
     public override IReadOnlyList<string> Oracles { get; } =
     [
         SeatsChecker.OneHolder, SeatsChecker.Original, SeatsChecker.ReadsAll, SeatsChecker.Fenced, SeatsChecker.NoGap,
         SeatsChecker.OneFounder, SeatsChecker.Kept, SeatsChecker.EndsInTime, SeatsChecker.NoFalseLoss, SeatsRun.Recovers, SeatsRun.NoWait,
-        SeatsRun.Bounded, RowLosses.Repairs, RowLosses.NoFounding,
+        SeatsRun.Bounded, RowLosses.Repairs, RowLosses.NoFounding, RowLosses.GivesWay, HistoryChecker.OwnHistory,
+        HistoryChecker.OwnDatabase,
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
@@ -46,6 +48,13 @@ internal sealed class SeatsSubject : Subject
         New("rule 10: rows never written again", SeatFlaw.NeverRewrites, RowLosses.Repairs),
         New("rule 12: seat borrowed before it is free", SeatFlaw.BorrowsASilentSeat, SeatsChecker.OneHolder),
         New("rule 12: borrowed seat freed before its hold ends", SeatFlaw.FreesARunningLoan, SeatsChecker.OneHolder),
+        New("rule 13: rows written back without a hold", SeatFlaw.RepairsWithoutAHold, HistoryChecker.OwnHistory),
+        New("rule 13: table from before the take overwritten", SeatFlaw.RepairsBeforeItsTake, HistoryChecker.OwnHistory),
+        New("rule 13: unknown take overwritten", SeatFlaw.RepairsOverUnknownTakes, HistoryChecker.OwnHistory),
+        New("rule 13: rows counted, but not compared", SeatFlaw.RowsNotCompared, HistoryChecker.OwnHistory),
+        New("rule 13: write sent long after the last check", SeatFlaw.WritesAfterAPause, HistoryChecker.OwnHistory),
+        New("rule 13: process stays beside another history", SeatFlaw.NeverGivesWay, RowLosses.GivesWay),
+        New("rule 14: any recent address contacted", SeatFlaw.ContactsAnyRecentAddress, HistoryChecker.OwnDatabase),
         New("journal of a member discarded", SeatFlaw.DiscardsMembers, SeatsChecker.Kept),
         New("journal with transactions discarded", SeatFlaw.DiscardsTransactions, SeatsChecker.Kept),
         New("silent seat never taken", SeatFlaw.NeverTakes, SeatsRun.Recovers),

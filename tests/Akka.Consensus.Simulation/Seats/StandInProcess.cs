@@ -9,8 +9,6 @@ internal sealed record StandInLoad(long WriteInterval, long TransactionRate);
 /// <summary>A replica whose node writes random rows and snapshots. <see cref="SeatedNodes"/> decides what it reports.</summary>
 internal sealed class StandInProcess : SeatProcess
 {
-    private const string LogStream = nameof(Core.Role.Acceptor);
-
     private static readonly string[] Streams = [LogStream, TransactionStreams[0]];
 
     private readonly SeatedNodes _group;
@@ -82,7 +80,10 @@ internal sealed class StandInProcess : SeatProcess
             yield break;
         }
 
-        _hasRecovered = _hasSnapshot = true;
+        // As an acceptor does, a node begins its journal before it takes part.
+        (_hasSnapshot, _hasRecovered) = (true, LastOf(seat.Prefix + LogStream) > seat.RowBase);
+        foreach (var statement in _hasRecovered ? [] : Write())
+            yield return statement;
     }
 
     private IEnumerable<Statement> Write()

@@ -64,6 +64,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
             Role[] holders = [Role.Coordinator, Role.CommitAcceptor];
             var times = settings.Seats.Times with
             {
+                LogStream = RoleActor.PersistenceOf(settings.Group, Role.Acceptor).Id,
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
             keeper = guard.Begin(() => new KeeperThread(plugins, times, settings.DataDirectory, settings.Group));

@@ -12,6 +12,8 @@ internal enum JointProbe
     LockWasGrantedAfterARestore,
     GroupStartedAfterARepair,
     LockWasGrantedAfterARollback,
+    LockWasGrantedAfterASwap,
+    GroupGrewAfterAWipe,
     LastReplicaInheritedATransactionInDoubt,
 }
 
@@ -32,7 +34,8 @@ internal sealed class JointSeatsSubject : Subject
         SeatsProbe.BorrowerWasKilled, SeatsProbe.TrimmedRowWasInserted,
         SeatsProbe.LateInsertTookTheRowsOfASuccessor, SeatsProbe.CommitWasCancelled, SeatsProbe.StandbyWasReached,
         SeatsProbe.FormerPrimaryWasReached, SeatsProbe.LostCommitsWereRecorded, SeatsProbe.DeletedRowsWereRecorded,
-        SeatsProbe.SurvivorExitedForARollback,
+        SeatsProbe.SurvivorExitedForARollback, SeatsProbe.ProcessLeftARestoredDatabase, SeatsProbe.StragglerExitedWithoutARepair,
+        SeatsProbe.VoterFoundItsJournalEmpty,
     ];
 
     public override IReadOnlyList<string> Oracles { get; } =
@@ -56,6 +59,9 @@ internal sealed class JointSeatsSubject : Subject
         New("rule 12: former voters' seats never borrowed", SeatFlaw.FormerVotersNotBorrowed, Liveness.Rule(LastReplica.Alone)),
         New("rule 12: seats never returned", SeatFlaw.NeverReturns, Liveness.Rule(LastReplica.Alone)),
         New("rule 12: borrowed node without an acceptor of Paxos Commit", SeatFlaw.BorrowsOnlyTheLog, Liveness.Rule(LastReplica.Decides)),
+        New("rule 13: loss not recorded by a process that exits", SeatFlaw.LossNotReported, "L1"),
+        New("voter starts on an empty journal", SeatFlaw.EmptyVoterStarts, Liveness.Rule(Operations.Settles)),
+        New("spare seat without a journal keeps its id", SeatFlaw.EmptySpareKeepsItsId, Liveness.Rule(Operations.Settles)),
         InDuels("silent seat never taken", SeatFlaw.NeverTakes, Liveness.Rule(Operations.Serves)),
         New("voters never shrink to one", GroupFlaw.PolicyOfDisks, Operations.Quorum),
         New("voters grow one by one", GroupFlaw.GrowsOneByOne, SeatedGroup.Odd),

@@ -32,9 +32,9 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         Recover();
         Action[] operations = [ScaleDown, ScaleDown, ScaleToZero, BlueGreen, Roll, CrashOne];
         random.Pick(operations)();
-        if (random.Percent(40))
-            LoseRows();
-        Action[] endings = [Restore, RollBack, () => { }, () => { }];
+        Action[] losses = [LoseRows, LoseRows, Wipe, () => { }, () => { }];
+        random.Pick(losses)();
+        Action[] endings = [Restore, RollBack, Swap, () => { }, () => { }];
         random.Pick(endings)();
         var token = group.Seen.Token;
         Demand(Serves, TakeoverTime, () => group.Seen.Token != token);
@@ -123,19 +123,60 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         World.Probes.Hit(JointProbe.GroupStartedAfterARepair);
     }
 
-    /// <summary>
-    /// The voters crash together with the primary, whose standby lacks the grant of a lock. Another replica notices the loss before their
-    /// successors start. Only the oracles of the lock remain.
-    /// </summary>
-    private void RollBack()
+    /// <summary>The tables are emptied while a seat is free. Then as many replicas start as there are seats.</summary>
+    private void Wipe()
     {
-        if (replicas.Wanted <= Membership.Voters.Length)
+        if (replicas.Wanted == 1)
             Start(1);
+        Stop(Some(1));
+        var losses = new RowLosses(replicas, random);
+        losses.Wipe();
+        World.Pass(Second);
+        Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired);
+        replicas.Wanted = Math.Max(group.Plan.Voters, replicas.Wanted + 1);
+        Settle(TakeoverTime);
+        World.Probes.Hit(JointProbe.GroupGrewAfterAWipe);
+    }
+
+    /// <summary>
+    /// A backup from before the last deployment is restored under the replicas, while a client holds the lock. One of them may be paused
+    /// until the restored group serves. Only the oracles of the lock remain.
+    /// </summary>
+    private void Swap()
+    {
+        var (content, history) = (replicas.Database.Content, replicas.Checker.History);
+        BlueGreen();
+        StopClients();
+        var holder = GrantLongLock();
+        if (replicas.Wanted > 1 && random.Percent(60))
+            Some(1)[0].Pause(random.Between(2 * replicas.Plan.Wait, TakeoverTime), stopsClock: false);
+        group.AbandonLog();
+        replicas.IsSuspended = true;
+        new DatabaseSwap(replicas).Begin(content, history, outlastsHolds: false);
+        replicas.Proofs.AddRange(history.Table.Seats.Select(seat => seat.Holder).Where(process => process != 0));
+        Demand(Survivors, SettleTime, () => replicas.Processes.TrueForAll(process => process.IsPaused));
+        replicas.Processes.ForEach(process => process.Stop());
+        (replicas.IsSuspended, var token) = (false, group.Seen.Token);
+        lockUser.Start();
+        Demand(Serves, TakeoverTime + SettleTime, () => group.Seen.Token != token);
+        Demand(Survivors, TakeoverTime, () => !replicas.Processes.Exists(process => process.IsOutsider));
+        World.Probes.Hit(JointProbe.LockWasGrantedAfterASwap);
+        holder.Crash();
+        World.Pass(LongSession);
+    }
+
+    private void StopClients()
+    {
         World.All.Where(node => node.IsUp && World.Clients.Contains(node)).ToList().ForEach(node => node.Crash());
         group.EndLeases();
         _hasAllUsers = false;
         World.Pass(10 * Second);
-        var (earlier, token) = (replicas.Database.Content, group.Seen.Token);
+    }
+
+    /// <summary>Starts a client that keeps the lock, with a long session.</summary>
+    private Node GrantLongLock()
+    {
+        var token = group.Seen.Token;
         var holder = group.Cluster.AddClient(node => new LockUser(group.Cluster, node, group.Seen, TimeSpan.FromMicroseconds(LongSession))
         {
             Pace = Pace.Slow,
@@ -144,6 +185,20 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         holder.Start();
         Demand(Serves, SettleTime, () => group.Seen.Token != token);
         World.Pass(Second);
+        return holder;
+    }
+
+    /// <summary>
+    /// The voters crash together with the primary, whose standby lacks the grant of a lock. Another replica notices the loss before their
+    /// successors start. Only the oracles of the lock remain.
+    /// </summary>
+    private void RollBack()
+    {
+        if (replicas.Wanted <= Membership.Voters.Length)
+            Start(1);
+        StopClients();
+        var earlier = replicas.Database.Content;
+        var holder = GrantLongLock();
 
         var voters = replicas.Processes.FindAll(process => Membership.IsVoter(process.Holder.Seat!.Id));
         var crashing = voters.Take(replicas.Wanted > voters.Count ? voters.Count : (voters.Count / 2) + 1).ToList();
@@ -160,7 +215,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         replicas.Proofs.AddRange(crashing.Select(process => process.Id));
         crashing.ForEach(replicas.Crash);
         Demand(RowLosses.Repairs, SettleTime, () => replicas.Checker.Table.Loss is { IsRepaired: false });
-        (replicas.IsSuspended, token) = (false, group.Seen.Token);
+        (replicas.IsSuspended, var token) = (false, group.Seen.Token);
         lockUser.Start();
         Demand(Serves, TakeoverTime + SettleTime, () => group.Seen.Token != token);
         if (replicas.Processes.Exists(process => process.IsActive && process.Holder.Seat!.TakenIn < replicas.Checker.Table.Loss!.NoticedIn))
