@@ -157,6 +157,49 @@ public sealed class SeatHolderSpec
         Assert.InRange(_holder.HeldUntil - _now, TimeSpan.FromSeconds(80), TimeSpan.FromSeconds(90));
     }
 
+    [Theory]
+    [InlineData(100, "log")]
+    [InlineData(100_000, SeatTable.Stream)]
+    public void A_holder_should_renew_on_its_own_last_row_unless_that_is_large(int bytes, string updated)
+    {
+        TakeSpareSeat();
+        Execute(new SeatJournal(_holder, Settings.Commits).Write([new("log", 1, [new byte[bytes]])], new Outcome()));
+        List<Statement> sent = [];
+
+        _now += Settings.RenewInterval;
+        Execute(_holder.Step(), sent.Add);
+
+        Assert.Equal([updated], sent.OfType<CheckSeats>().Select(check => check.Update?.Stream).Distinct());
+    }
+
+    [Fact]
+    public void A_holder_should_count_a_voter_without_a_seat_as_missing()
+    {
+        TakeSpareSeat();
+        Change(Table.With(Table.Seats[0].Freed()) with { Voters = [Table.Seats[0].Id, Table.Seats[1].Id, new("seat-2~1")], Revision = 1 });
+        _holder.Node = NodeStatus.Starting with { Address = "here", LacksQuorum = true };
+
+        Poll(Settings.Patience);
+
+        Assert.Equal(0, Assert.Single(_holder.Loans.Current).Seat.Index);
+    }
+
+    [Fact]
+    public void A_holder_should_not_restore_its_table_over_a_dump_that_has_arrived_since_the_table_was_empty()
+    {
+        Change(WithVoter());
+        var dump = _content;
+        _content = DatabaseContent.Empty;
+        TakeSpareSeat();
+
+        _content = DatabaseContent.Empty;
+        Execute(_holder.Step(), before: statement => _content = statement is RequireIndex ? dump : _content);
+        Poll(Settings.AnswerTime + Settings.PollInterval);
+
+        Assert.Same(dump, _content);
+        Assert.Contains("was restored or replaced", _holder.Loss, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_write_should_take_an_insert_and_one_read()
     {
@@ -396,8 +439,10 @@ public sealed class SeatHolderSpec
         Change(WithVoter());
         Poll(TimeSpan.FromSeconds(1));
         Change(Table.With(Table.Seats[0] with { AnsweredIn = Table.Next, ChallengedIn = 0 }));
-        Poll(TimeSpan.FromSeconds(2));
+        Poll(TimeSpan.FromSeconds(1));
         Assert.Equal((SeatPhase.Held, 1), (_holder.Phase, _holder.Seat?.Index));
+        Change(Table.With(Table.Seats[0] with { AnsweredIn = Table.Next, ChallengedIn = 0 }));
+        Poll(TimeSpan.FromSeconds(1));
     }
 
     /// <summary>The holder is one of five voters. The other seats are free, and all but one of them may be damaged.</summary>

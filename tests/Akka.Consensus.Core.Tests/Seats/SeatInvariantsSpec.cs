@@ -42,11 +42,8 @@ public sealed class SeatInvariantsSpec
     }
 
     [Fact]
-    public void Only_a_free_and_removed_seat_should_get_a_new_id()
-    {
-        ShouldFail("is discarded", () => Own.Freed().Renewed(Writer, Table.Next));
+    public void A_held_seat_should_not_get_a_new_id() =>
         ShouldFail("is discarded", () => (Own with { IsRemoved = true }).Renewed(Writer, Table.Next));
-    }
 
     [Fact]
     public void A_journal_should_not_be_written_before_its_seat_is_taken()

@@ -131,6 +131,38 @@ public abstract class SeatSpec : TestBed
         Assert.Contains("but not their table", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_free_seat_whose_rows_are_gone_should_get_a_new_id_that_joins()
+    {
+        var voter = await StartAsync();
+        string former;
+        await using (var learner = await StartAsync())
+        {
+            await UntilAsync(() => learner.Consensus.Peers.OwnLearner is not null);
+            former = learner.Id;
+        }
+
+        Execute("DELETE FROM journal WHERE persistence_id LIKE '%#seat-1.%'");
+        var next = await StartAsync();
+
+        Assert.StartsWith("seat-1~", next.Id, StringComparison.Ordinal);
+        Assert.NotEqual(former, next.Id);
+        await UntilAsync(() => voter.Consensus.Peers.Identity.Membership.Find(new(next.Id)) is not null);
+    }
+
+    [Fact]
+    public async Task A_voters_seat_whose_rows_are_gone_should_not_be_taken_again()
+    {
+        await using (var first = await StartAsync())
+            await first.TokenAsync();
+        Execute("DELETE FROM journal WHERE persistence_id LIKE '%#seat-0.%'");
+
+        await using (var second = await StartAsync())
+            Assert.Contains("has lost the journal of the voter seat-0", await second.Consensus.Failed.WaitAsync(Patience));
+
+        Assert.StartsWith("seat-1~", (await StartAsync("seats.takeover-wait = 5s")).Id, StringComparison.Ordinal);
+    }
+
     public override async Task DisposeAsync()
     {
         await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
@@ -187,6 +219,25 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
         Execute("DELETE FROM journal; INSERT INTO journal OVERRIDING SYSTEM VALUE SELECT * FROM dump;"
             + "ALTER TABLE journal ADD CONSTRAINT journal_uq UNIQUE (persistence_id, sequence_number)");
         await replica.TokenAsync();
+    }
+
+    [Fact]
+    public async Task A_replica_should_exit_and_keep_a_backup_from_before_its_start_and_its_successor_should_report_that()
+    {
+        const string Short = "client.session-ttl = 3s";
+        await using (var first = await StartAsync(Short))
+            await first.TokenAsync();
+        Execute("CREATE TABLE dump AS SELECT * FROM journal");
+        var replica = await StartAsync(Short);
+        await replica.DecideAsync("given up");
+
+        Execute("TRUNCATE journal; INSERT INTO journal OVERRIDING SYSTEM VALUE SELECT * FROM dump");
+
+        Assert.Contains("was restored or replaced", await replica.Consensus.Failed.WaitAsync(Patience));
+        await replica.DisposeAsync();
+        var successor = await StartAsync(Short);
+        Assert.Equal("second", await successor.DecideAsync("second"));
+        Assert.Contains("returned to an earlier state", successor.Keeper.RecordedLoss);
     }
 
     [Fact]
