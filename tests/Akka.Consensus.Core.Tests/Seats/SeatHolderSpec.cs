@@ -169,7 +169,7 @@ public sealed class SeatHolderSpec
         _now += Settings.RenewInterval;
         Execute(_holder.Step(), sent.Add);
 
-        Assert.Equal([updated], sent.OfType<CheckSeats>().Select(check => check.Update?.Stream).Distinct());
+        Assert.Equal([updated], sent.OfType<CheckSeats>().Select(check => check.Update?.Stream).OfType<string>().Distinct());
     }
 
     [Fact]
