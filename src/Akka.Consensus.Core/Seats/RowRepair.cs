@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Core.Seats;
 
-/// <summary>Runs a check on the primary, and fails unless the seat was still this process's.</summary>
+/// <summary>Runs a check on the primary. That of a repair fails unless the seat was still this process's.</summary>
 internal delegate IEnumerable<Statement> Verification(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null);
 
 internal enum LossCause

@@ -110,6 +110,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Whether the node may know what the group has given up in a rollback.</summary>
     private bool HasOutlived => _openedIn is { } openedIn && losses.HasOutlived(openedIn);
 
+    private TableWriter Writer => field ??= new TableWriter(process, view, repair, Verify);
+
     private bool MayRestoreTable => Phase == SeatPhase.Held && Right.MayRestoreTable(Seat!, _heldUntil);
 
     public static SeatHolder Create(long process, SeatSettings settings, Seat? borrowed = null)
@@ -176,7 +178,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         var left = Left(view.Table, farewell);
         if (outcome.HasFailed || ReferenceEquals(left, view.Table))
             yield break;
-        foreach (var statement in Change(HasOutlived || Right.HasGivenWay ? left : left.With(Node.Membership), outcome))
+        foreach (var statement in Writer.Change(HasOutlived || Right.HasGivenWay ? left : left.With(Node.Membership), outcome))
             yield return statement;
         Right.OwesReport &= view.Table.Loss?.NoticedIn != left.Loss?.NoticedIn;
         var isHeld = view.Table.Seats.Any(seat => Borrowed is null ? seat.Holder == process : IsOwn(seat));
@@ -185,7 +187,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     }
 
     /// <summary>Ends the hold if a stream that has no rows is a voter's log, and returns whether it has.</summary>
-    public virtual bool EndIfNeeded(string stream)
+    public virtual bool EndIfLogIsLost(string stream)
     {
         if (Phase != SeatPhase.Held || stream != Seat!.Prefix + settings.LogStream || view.Table.Revision == 0
             || !view.Table.Needed.Any(IsOwn))
@@ -274,40 +276,16 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     };
 
     private IEnumerable<Statement> RewriteIfDue(Outcome outcome) => Phase == SeatPhase.Held && losses.MayRewrite
-        ? outcome.Sequence(AwaitRestore, _ => AsRepair(repair.Rewrite(Confirm, outcome)), Inspect)
+        ? outcome.Sequence(Writer.AwaitRestore, _ => AsRepair(repair.Rewrite(Confirm, outcome)), Inspect)
         : [];
 
     private IEnumerable<Statement> AsRepair(IEnumerable<Statement> procedure) => WriteStatement.Limit(procedure,
         () => view.Setback is null || MayRestoreTable ? Right.Deadline(HeldUntil) : TimeSpan.MinValue);
 
-    /// <summary>The row gets the next number, so numbers keep rising, and it replaces whatever is left of the table.</summary>
-    private IEnumerable<Statement> RestoreTable(Outcome outcome)
-    {
-        if (!MayRestoreTable)
-            yield break;
-        foreach (var statement in outcome.Sequence(AwaitRestore, repair.Compare))
-            yield return statement;
+    private IEnumerable<Statement> RestoreTable(Outcome outcome) =>
+        AsRepair(Writer.Restore(() => MayRestoreTable ? losses.Restore(Node) : null, outcome));
 
-        // The setback may have been seen while a restore had only emptied the table.
-        var seen = view.Setback;
-        foreach (var statement in outcome.HasFailed ? [] : Verify([], outcome))
-            yield return statement;
-        if (!MayRestoreTable || ReferenceEquals(view.Setback, seen))
-            yield break;
-        foreach (var statement in AsRepair(Insert(losses.Restore(Node), outcome)))
-            yield return statement;
-    }
-
-    /// <summary>A restore may still be filling the table. It creates the indexes last, and would fail at a row that comes twice.</summary>
-    private IEnumerable<Statement> AwaitRestore(Outcome outcome)
-    {
-        var index = new RequireIndex();
-        if (view.Setback is not null || repair.IsIncomplete)
-            yield return index;
-        outcome.Fails(index);
-    }
-
-    private IEnumerable<Statement> ChangeIfDue(Outcome outcome) => Change(Decide(), outcome);
+    private IEnumerable<Statement> ChangeIfDue(Outcome outcome) => Writer.Change(Decide(), outcome);
 
     private void ExtendHold()
     {
@@ -403,28 +381,5 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         // A stopping holder may be killed before it releases the seat.
         _challengeAt = seat.ChallengedIn == 0 ? _challengeAt ?? view.Now + 2 * settings.PollInterval : null;
         return table.With(view.Now >= _challengeAt ? seat.Challenged(table.Next) : seat);
-    }
-
-    private IEnumerable<Statement> Change(SeatTable next, Outcome outcome)
-    {
-        if (ReferenceEquals(next, view.Table))
-            return [];
-        TableChange.Check(view.Table, next, process);
-        return WriteStatement.Limit(outcome.Sequence(AwaitRestore, _ => Insert(next, outcome)), () => view.WriteDeadline);
-    }
-
-    private IEnumerable<Statement> Insert(SeatTable next, Outcome outcome)
-    {
-        outcome.Failure = null;
-        var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
-        yield return insert;
-        foreach (var statement in Verify([], outcome))
-            yield return statement;
-
-        // Losing the race for a number is no failure of the database.
-        if (!outcome.HasFailed && view.Table.Number < next.Next)
-            outcome.Fails(insert);
-        if (insert.Failure is null && next.Next % SeatView.KeptRows == 0)
-            yield return new DeleteRows(SeatTable.Stream, upTo: next.Next - SeatView.KeptRows);
     }
 }
