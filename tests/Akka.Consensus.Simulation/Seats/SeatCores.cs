@@ -207,7 +207,7 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             ? View.Table.Seats.Where(seat => seat.Address.Length > 0 && View.IsRecent(seat.AnsweredIn))
             : base.Peers;
 
-        public override bool EndIfLogIsLost(string stream) => flaw != SeatFlaw.EmptyVoterStarts && base.EndIfNeeded(stream);
+        public override bool EndIfLogIsLost(string stream) => flaw != SeatFlaw.EmptyVoterStarts && base.EndIfLogIsLost(stream);
 
         protected override void EndBeforeRelease()
         {

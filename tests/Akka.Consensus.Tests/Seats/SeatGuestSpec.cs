@@ -54,6 +54,27 @@ public sealed class SeatGuestSpec(PostgresServer server) : TestBed
     }
 
     [Fact]
+    public async Task An_idle_voter_should_keep_a_pooled_connection_when_the_driver_closes_idle_ones()
+    {
+        const string Prunes = "Connection Idle Lifetime=1;Connection Pruning Interval=1";
+        var (user, other) = (CreateUser("shop"), CreateUser("other"));
+        await using var replica = await StartAsync($"{user};{Prunes}");
+        await replica.TokenAsync();
+        Execute($"ALTER ROLE {user} CONNECTION LIMIT 0");
+
+        // Another pool shows when the driver has closed its idle connections.
+        for (var round = 0; round < 3; round++)
+        {
+            await using (var control = new NpgsqlConnection($"{server.ConnectionTo(_database)};Username={other};{Prunes};Pooling=true"))
+                await control.OpenAsync();
+            await UntilAsync(() => ConnectionsOf(other) == 0);
+        }
+
+        Assert.InRange(ConnectionsOf(user), 2, 3);
+        Assert.Equal("first", await replica.DecideAsync("first"));
+    }
+
+    [Fact]
     public async Task A_snapshot_that_waits_should_not_hold_up_a_vote()
     {
         await using var replica = await StartAsync(CreateUser("shop"), FrequentSnapshots);

@@ -3,7 +3,8 @@ using Akka.Consensus.Journal.Postgres;
 
 namespace Akka.Consensus.Journal.Plugin;
 
-/// <summary>SQL Server and Azure SQL. No spec runs these statements, so list each one in SqlServerDialectSpec, which parses it.</summary>
+/// <summary>SQL Server and Azure SQL.</summary>
+/// <remarks>Only <c>.ci/long sqlserver</c> runs these statements, so list each one in SqlServerDialectSpec, which parses it.</remarks>
 internal sealed class SqlServerDialect : PluginDialect
 {
     public const string ReadUpdateability = "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))";
