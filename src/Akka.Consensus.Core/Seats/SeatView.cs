@@ -37,7 +37,7 @@ internal class SeatView(SeatSettings settings)
     /// <summary>A time after which <see cref="Table"/> was still the primary's last row.</summary>
     public TimeSpan CurrentAt { get; private set; }
 
-    /// <summary>Rule 13: the time by which a write must leave the process. After a longer pause, it could land in another history.</summary>
+    /// <summary>Rule 13: when a write must have left the process. After a longer pause, it could land in another history.</summary>
     public virtual TimeSpan WriteDeadline => IsConnected ? CurrentAt + settings.WriteWindow : TimeSpan.MinValue;
 
     /// <summary>Why the table cannot be trusted any more; null if it can. That is final.</summary>

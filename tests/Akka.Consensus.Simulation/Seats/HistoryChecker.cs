@@ -65,7 +65,7 @@ internal sealed class HistoryChecker(ReplicaSet replicas)
         return (_seen[process] = (table, [.. seen.Takes ?? [], .. table.Seats.Select(seat => (seat.Holder, seat.TakenIn))])).Takes;
     }
 
-    /// <summary>A dump names processes that are gone. In real life, they may still run beside the database that it was taken from.</summary>
+    /// <summary>A dump names processes that are gone. Real ones may still run beside the database that it was taken from.</summary>
     private void CheckPeers(SeatProcess process)
     {
         foreach (var peer in process.Holder.Peers.Select(seat => replicas.All[seat.Holder]))

@@ -63,14 +63,14 @@ public abstract class PluginDatabaseSpec
             var database = PluginDatabase.Of($"plugin-id = mine, {Mapping}", setup);
             database.RequireDurable();
             Assert.True(database.HasRows("akka-consensus/a/"));
-            Assert.Null(database.VoterConnectionString());
+            Assert.Null(database.VoterConnectionString(isJournal: true));
         }
     }
 
     [Fact]
     public void The_voter_should_get_a_connection_string_of_its_own()
     {
-        var own = Database().VoterConnectionString();
+        var own = Database().VoterConnectionString(isJournal: true);
 
         Assert.NotEqual(Connection, own);
         Database(own).RequireDurable();
@@ -83,7 +83,7 @@ public abstract class PluginDatabaseSpec
         Action[] calls =
         [
             database.RequireDurable, database.RequireUniqueIndex, () => database.HasRows("akka-consensus/"),
-            () => database.VoterConnectionString(), () => database.FindLossRisk(), () => database.FindOutageRisk(),
+            () => database.VoterConnectionString(isJournal: true), () => database.FindLossRisk(), () => database.FindOutageRisk(),
         ];
 
         Assert.All(calls, call => Assert.DoesNotContain("secret", Assert.Throws<IOException>(call).ToString(), StringComparison.Ordinal));
@@ -203,13 +203,13 @@ public sealed class PostgresPluginDatabaseSpec(PostgresServer server) : PluginDa
     {
         var given = $"{Connection};Host=127.0.0.1:{FreePorts.Take(1)},127.0.0.1;MinPoolSize=5;Options='-c statement_timeout=70s';";
 
-        using var connection = new NpgsqlConnection(Database(given).VoterConnectionString());
+        using var connection = new NpgsqlConnection(Database(given).VoterConnectionString(isJournal: true));
 
         connection.Open();
         using var show = new NpgsqlCommand("SELECT concat_ws(' ', current_setting('idle_in_transaction_session_timeout'), "
             + "current_setting('statement_timeout'), current_setting('application_name'))", connection);
         Assert.Equal("10s 70s akka-consensus", show.ExecuteScalar());
-        Assert.Equal(0, new NpgsqlConnectionStringBuilder(connection.ConnectionString).MinPoolSize);
+        Assert.Equal(1, new NpgsqlConnectionStringBuilder(connection.ConnectionString).MinPoolSize);
     }
 
     [Fact]
@@ -218,7 +218,7 @@ public sealed class PostgresPluginDatabaseSpec(PostgresServer server) : PluginDa
         // After these two dashes, the server takes each further option for a stray argument.
         var given = $"{Connection};Options=--";
 
-        Assert.DoesNotContain("idle_in_transaction", Database(given).VoterConnectionString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("idle_in_transaction", Database(given).VoterConnectionString(isJournal: true), StringComparison.Ordinal);
     }
 
     protected override void Execute(string sql) => server.Execute(_database, sql);

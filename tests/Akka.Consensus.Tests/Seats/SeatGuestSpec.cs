@@ -42,7 +42,7 @@ public sealed class SeatGuestSpec(PostgresServer server) : TestBed
     {
         var user = CreateUser("shop");
         await using var replica = await StartAsync(user, FrequentSnapshots);
-        await replica.TokenAsync();
+        await UntilAsync(async () => await replica.TokenAsync() > 0 && SnapshotNumber() > 0);
 
         Execute($"ALTER ROLE {user} CONNECTION LIMIT 0");
 
@@ -54,11 +54,11 @@ public sealed class SeatGuestSpec(PostgresServer server) : TestBed
     }
 
     [Fact]
-    public async Task An_idle_voter_should_keep_a_pooled_connection_when_the_driver_closes_idle_ones()
+    public async Task An_idle_voter_should_keep_a_pooled_connection_when_the_driver_closes_idle_ones_and_snapshots_get_none()
     {
         const string Prunes = "Connection Idle Lifetime=1;Connection Pruning Interval=1";
         var (user, other) = (CreateUser("shop"), CreateUser("other"));
-        await using var replica = await StartAsync($"{user};{Prunes}");
+        await using var replica = await StartAsync($"{user};{Prunes}", FrequentSnapshots);
         await replica.TokenAsync();
         Execute($"ALTER ROLE {user} CONNECTION LIMIT 0");
 
@@ -70,8 +70,9 @@ public sealed class SeatGuestSpec(PostgresServer server) : TestBed
             await UntilAsync(() => ConnectionsOf(other) == 0);
         }
 
+        for (var pair = 0; pair < 10; pair++)
+            await replica.TokenAsync();
         Assert.InRange(ConnectionsOf(user), 2, 3);
-        Assert.Equal("first", await replica.DecideAsync("first"));
     }
 
     [Fact]

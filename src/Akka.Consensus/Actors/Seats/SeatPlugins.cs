@@ -210,7 +210,7 @@ internal sealed class SeatPlugins : IDisposable
             return;
 
         // A hold must not rest on an uncommitted row. SQLite never shows one without a shared cache, and then takes no write lock.
-        var connection = database.VoterConnectionString();
+        var connection = database.VoterConnectionString(isJournal: database == Database);
         var isPrivateSqlite = section.GetString("provider-name", "") == "SQLite.MS"
             && connection?.Contains("shared", StringComparison.OrdinalIgnoreCase) == false;
         var changes = $"read-isolation-level = {(isPrivateSqlite ? "read-uncommitted" : "read-committed")}\n"

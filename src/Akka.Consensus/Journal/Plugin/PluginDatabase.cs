@@ -107,7 +107,7 @@ internal sealed class PluginDatabase
     /// <param name="serializer">The plugin's serializer of bytes.</param>
     public DirectTable OpenTable(string prefix, bool keepsConnection, Akka.Serialization.Serializer serializer)
     {
-        // A connection that is kept must not take one of the few in the pool.
+        // A connection that is kept must not take the only one of the pool.
         var unpooled = _connector.ConnectionString is { } given ? $"{Dialect.Adapt(given)};{Dialect.VoterPool};Pooling=false" : null;
         var own = keepsConnection ? unpooled : _own ?? unpooled;
         return new DirectTable(_connector, own, new CheckStatement(Dialect, Names, prefix), Pool)
@@ -120,13 +120,15 @@ internal sealed class PluginDatabase
 
     /// <summary>The connection string for the voter's own plugins, which has a pool of its own; null with <c>DataOptions</c>.</summary>
     /// <remarks>The other methods use that pool from now on, so that they leave no connection in the application's.</remarks>
-    public string? VoterConnectionString()
+    /// <param name="isJournal">The journal's pool keeps its connection. That also separates it from the pool of the snapshots.</param>
+    public string? VoterConnectionString(bool isJournal)
     {
         if (_connector.ConnectionString is not { } given)
             return null;
 
         // Of two values for a key, each driver takes the last.
-        var plain = $"{Dialect.Adapt(given)};{Dialect.VoterPool}{(PluginPool.HasOneConnection(given) ? "" : Dialect.PoolLimit)}";
+        var limit = PluginPool.HasOneConnection(given) ? "" : Dialect.LimitPool(idle: isJournal ? 1 : 0);
+        var plain = $"{Dialect.Adapt(given)};{Dialect.VoterPool}{limit}";
         var guarded = _connector.Use($"{plain};Pooling=false", _ => Dialect.GuardedConnection(plain));
         var own = guarded is not null && Accepts(guarded) ? guarded : plain;
         if (Dialect is not SqliteDialect)

@@ -14,13 +14,6 @@ internal abstract class PluginDialect
     /// <summary>Connection settings that give the voter a pool of its own, without idle connections or a reset for each use.</summary>
     public abstract string VoterPool { get; }
 
-    /// <summary>
-    /// Limits that pool to two connections, so that a snapshot or a change of the seats need not delay a vote. One stays open when idle,
-    /// because the server may have no other by the next vote.
-    /// </summary>
-    /// <remarks>No statement waits for a connection while it has one, so the limit cannot cause a deadlock.</remarks>
-    public virtual string PoolLimit => ";Max Pool Size=2;Min Pool Size=1";
-
     /// <summary>Follows the connection string for the statements of <see cref="PluginDatabase"/> that do not use that pool.</summary>
     public virtual string CheckSuffix => "";
 
@@ -38,6 +31,13 @@ internal abstract class PluginDialect
 
         bool Has(string name) => provider.Contains(name, StringComparison.OrdinalIgnoreCase);
     }
+
+    /// <summary>Follows <see cref="VoterPool"/>, and limits it to one connection, of which <paramref name="idle"/> stay open.</summary>
+    /// <remarks>
+    /// Npgsql closes all connections of a pool if the server refuses a further one. No statement waits for a connection while it has one,
+    /// so the limit cannot cause a deadlock.
+    /// </remarks>
+    public virtual string LimitPool(int idle) => $";Max Pool Size=1;Min Pool Size={idle}";
 
     public virtual string Quote(string name) => $"\"{name}\"";
 

@@ -9,10 +9,10 @@ internal sealed class PostgresDialect : PluginDialect
 {
     public override string VoterPool => $"{Application};Minimum Pool Size=0;No Reset On Close=true";
 
-    public override string PoolLimit => ";Maximum Pool Size=2;Minimum Pool Size=1";
-
     public override string HasStandby =>
         "CASE WHEN current_setting('synchronous_standby_names', true) <> '' OR pg_is_in_recovery() THEN 1 ELSE 0 END";
+
+    public override string LimitPool(int idle) => $";Maximum Pool Size=1;Minimum Pool Size={idle}";
 
     // Npgsql multiplexes only asynchronous statements, and refuses the others. The key is not added blindly, since a driver may drop it.
     public override string Adapt(string connectionString) => connectionString.Contains("Multiplexing", StringComparison.OrdinalIgnoreCase)

@@ -11,10 +11,10 @@ internal sealed class SqliteDialect : PluginDialect
     // The driver has a pool for each spelling of a connection string.
     public override string VoterPool => "";
 
-    public override string PoolLimit => "";
-
     // A pooled connection would keep the file open.
     public override string CheckSuffix => ";Pooling=false";
+
+    public override string LimitPool(int idle) => "";
 
     // SQLite has no schemas, and linq2db ignores the name.
     public override string NameOf(JournalNames table) => Quote(table.Table);
