@@ -78,7 +78,7 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
         // A silent holder can still write, until a row has freed its seat.
         if (FindSpare(view.Table) is not { } seat || !NeedsInspection(seat))
             yield break;
-        var streams = seat.IsRemoved ? settings.TransactionStreams : settings.TransactionStreams.Add(settings.LogStream);
+        var streams = seat.IsRemoved ? settings.TransactionStreams : [settings.LogStream];
         RowRange[] ranges = [.. streams.Select(stream => RowRange.After(seat.Prefix + stream, seat.RowBase))];
         foreach (var statement in view.Verify(ranges, outcome))
             yield return statement;

@@ -110,7 +110,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <summary>Whether the node may know what the group has given up in a rollback.</summary>
     private bool HasOutlived => _openedIn is { } openedIn && losses.HasOutlived(openedIn);
 
-    private TableWriter Writer => field ??= new TableWriter(process, view, repair, Verify);
+    private TableWriter Writer => field ??= new TableWriter(process, view, repair, Right, Verify);
 
     private bool MayRestoreTable => Phase == SeatPhase.Held && Right.MayRestoreTable(Seat!, _heldUntil);
 
@@ -172,7 +172,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         foreach (var statement in Right.MustNotWrite ? [] : view.Verify([], outcome))
             yield return statement;
         if (view.Setback is not null)
-            Right.GiveWay(_openedIn is not null, _heldUntil);
+            Right.GiveWay(_openedIn is null ? null : Seat, _heldUntil);
         if (Right.MustNotWrite)
             outcome.Failure = "The database has another table of seats.";
         var left = Left(view.Table, farewell);
@@ -186,16 +186,25 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             outcome.Failure = "The table of seats has changed.";
     }
 
-    /// <summary>Ends the hold if a stream that has no rows is a voter's log, and returns whether it has.</summary>
+    /// <summary>Ends the hold if a stream that has no rows is a log that the group knows, and returns whether it has.</summary>
     public virtual bool EndIfLogIsLost(string stream)
     {
-        if (Phase != SeatPhase.Held || stream != Seat!.Prefix + settings.LogStream || view.Table.Revision == 0
-            || !view.Table.Needed.Any(IsOwn))
+        if (Phase != SeatPhase.Held || stream != Seat!.Prefix + settings.LogStream || view.Table.Revision == 0)
             return false;
-        End($"The database has lost the journal of the voter {Seat.Name}. No process takes this seat again until the group has removed "
-            + "its node. Restart this process to take another. If half or more of the voters' journals are lost, stop all replicas "
-            + "and restore the database.");
-        return HasLostJournal = true;
+        if (view.Table.Needed.Any(IsOwn))
+        {
+            HasLostJournal = true;
+            End($"The database has lost the journal of the voter {Seat.Name}. No process takes this seat again until the group has "
+                + "removed its node. Restart this process to take another. If half or more of the voters' journals are lost, stop all "
+                + "replicas and restore the database.");
+        }
+        else if (Seat.CreatedIn != Seat.TakenIn && !Seat.IsRemoved)
+        {
+            // A spare seat keeps its id only if it had rows when it was chosen.
+            End($"The database has lost the rows of the seat {Seat.Name}. Restart this process, so that it gets a new id.");
+        }
+
+        return Phase == SeatPhase.Ended;
     }
 
     /// <summary>From now on nothing counts, and nothing leaves the node.</summary>
@@ -265,7 +274,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         if (Phase == SeatPhase.Ended || Right.FindRefusal(Phase == SeatPhase.Held ? Seat : null, _heldUntil) is not { } refusal)
             return;
         End(refusal);
-        Right.GiveWay(_openedIn is not null, _heldUntil);
+        Right.GiveWay(_openedIn is null ? null : Seat, _heldUntil);
     }
 
     private IEnumerable<Statement> Inspect(Outcome outcome) => Phase switch
@@ -282,8 +291,13 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     private IEnumerable<Statement> AsRepair(IEnumerable<Statement> procedure) => WriteStatement.Limit(procedure,
         () => view.Setback is null || MayRestoreTable ? Right.Deadline(HeldUntil) : TimeSpan.MinValue);
 
-    private IEnumerable<Statement> RestoreTable(Outcome outcome) =>
-        AsRepair(Writer.Restore(() => MayRestoreTable ? losses.Restore(Node) : null, outcome));
+    private IEnumerable<Statement> RestoreTable(Outcome outcome)
+    {
+        foreach (var statement in AsRepair(Writer.Restore(() => MayRestoreTable ? losses.Restore(Node) : null, outcome)))
+            yield return statement;
+        foreach (var statement in MayRestoreTable ? [] : Right.WatchRestore(HeldUntil))
+            yield return statement;
+    }
 
     private IEnumerable<Statement> ChangeIfDue(Outcome outcome) => Writer.Change(Decide(), outcome);
 

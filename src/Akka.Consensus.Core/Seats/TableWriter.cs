@@ -4,8 +4,9 @@ namespace Akka.Consensus.Core.Seats;
 /// <param name="process">The writer.</param>
 /// <param name="view">Reads the table.</param>
 /// <param name="repair">Knows whether rows are missing.</param>
+/// <param name="right">Knows whether the database was replaced.</param>
 /// <param name="verify">Checks the table on the primary, and lets the holder follow it.</param>
-internal sealed class TableWriter(long process, SeatView view, RowRepair repair, Verification verify)
+internal sealed class TableWriter(long process, SeatView view, RowRepair repair, RepairRight right, Verification verify)
 {
     /// <summary>Writes a table that is based on the present one, unless it is that one.</summary>
     public IEnumerable<Statement> Change(SeatTable next, Outcome outcome)
@@ -40,7 +41,7 @@ internal sealed class TableWriter(long process, SeatView view, RowRepair repair,
     public IEnumerable<Statement> AwaitRestore(Outcome outcome)
     {
         var index = new RequireIndex();
-        if (view.Setback is not null || repair.IsIncomplete)
+        if (view.Setback is not null || repair.IsIncomplete || right.HasGivenWay)
             yield return index;
         outcome.Fails(index);
     }

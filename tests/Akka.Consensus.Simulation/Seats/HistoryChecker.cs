@@ -11,7 +11,7 @@ internal sealed class HistoryChecker(ReplicaSet replicas)
 
     private readonly Dictionary<SeatProcess, (SeatTable Table, HashSet<(long Holder, long TakenIn)> Takes)> _seen = [];
 
-    // The outsiders that still had a hold when the restore was complete.
+    // The outsiders that still had a hold when the restore was complete, or whose seat the dump has.
     private readonly HashSet<SeatProcess> _reporters = [];
     private long _restoredAt;
 
@@ -26,10 +26,13 @@ internal sealed class HistoryChecker(ReplicaSet replicas)
         var takes = TakesSeenBy(process);
         if (next is NotifyNode && process.Owner is null)
             CheckPeers(process);
-        if (process is { IsOutsider: true, HasHold: true } && World.Schedule.Now >= _restoredAt)
+        if (process.IsOutsider && World.Schedule.Now >= _restoredAt
+            && (process.HasHold || replicas.Checker.Table.Seats.Any(seat => seat.Holder == process.Id)))
             _reporters.Add(process);
         if (next is not WriteStatement write)
             return;
+        if (replicas.Database.LacksIndex && process.IsOutsider && write is InsertRows { Batch.Stream: SeatTable.Stream })
+            World.Violate(OwnHistory, $"{process.Name} adds a row to a table that a restore is still filling");
         if (IsRepair(process.Holder, write) && !process.HasHold)
             World.Violate(OwnHistory, $"{process.Name} writes rows back without a hold");
         if (process.Holder.View.Setback?.Found.Seats.FirstOrDefault(s => !s.IsFree && !takes.Contains((s.Holder, s.TakenIn))) is { } taken)

@@ -65,6 +65,7 @@ internal sealed class Restores(ReplicaSet replicas, SeatedNodes group, ReplicaFa
         if (replicas.Processes.Count > 0 && Random.Percent(50))
             faults.Pause(Random.Pick(replicas.Processes));
         var length = new DatabaseSwap(replicas).Begin(dump.Content, dump.Seats, outlastsHolds: Random.Percent(30));
+        replicas.Database.DropIndex(length += Random.Pick([0, Random.Between(1, Wait)]));
         (_last, group.History, IsRestoring) = (dump, dump.Group, true);
         World.Schedule.After(length, () => IsRestoring = false);
         if (Random.Percent(40))

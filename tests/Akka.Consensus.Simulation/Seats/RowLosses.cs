@@ -8,6 +8,7 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
 {
     public const string Repairs = "running replicas record a loss of rows, and write them again";
     public const string GivesWay = "a process exits if the database has another history";
+    public const string Reports = "a loss that follows a long outage is recorded";
     public const string NoFounding = "a process exits if seats have rows but no table";
 
     private readonly DataLoss? _earlier = replicas.Checker.Table.Loss;
@@ -79,7 +80,8 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
     /// <summary>A process that has not seen the last row could write another in its place. The manual names that limit.</summary>
     private void AwaitReaders()
     {
-        while (replicas.Processes.Exists(process => process.IsUp && process.Holder.View.Table.Number != replicas.Checker.Table.Number))
+        while (replicas.Processes.Exists(process => process is { IsUp: true, IsPaused: false }
+            && process.Holder.View.Table.Number != replicas.Checker.Table.Number))
             replicas.World.Pass(Schedule.Second / 10);
     }
 }

@@ -46,8 +46,11 @@ internal enum SeatFlaw
     WritesAfterAPause,
     NeverGivesWay,
     LossNotReported,
+    LateLossNotReported,
+    IndexIgnored,
     ContactsAnyRecentAddress,
     EmptyVoterStarts,
+    EmptySpareStarts,
     EmptySpareKeepsItsId,
     DiscardsMembers,
     DiscardsTransactions,
@@ -66,7 +69,9 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
 
     public bool TimesFromTheAnswer => flaw == SeatFlaw.HoldTimedFromTheAnswer;
 
-    public bool Sends(Statement statement) => flaw != SeatFlaw.TableNotTrimmed || statement is not DeleteRows { Stream: SeatTable.Stream };
+    public bool Sends(Statement statement) =>
+        (flaw, statement) is not (SeatFlaw.TableNotTrimmed, DeleteRows { Stream: SeatTable.Stream })
+            and not (SeatFlaw.IndexIgnored, RequireIndex);
 
     public SeatHolder NewHolder(long process, SeatSettings settings, Seat? borrowed = null)
     {
@@ -116,6 +121,8 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             flaw == SeatFlaw.RepairsWithoutAHold || base.HasHold(time, heldUntil);
 
         protected override bool HasTake(SeatTable found, Seat own) => flaw == SeatFlaw.RepairsBeforeItsTake || base.HasTake(found, own);
+
+        protected override bool KeepsSeat(SeatTable found, Seat own) => flaw != SeatFlaw.LateLossNotReported && base.KeepsSeat(found, own);
     }
 
     private sealed class WrongResponse(long process, SeatSettings settings, SeatView view, RowRepair repair, SeatFlaw flaw)
@@ -207,7 +214,9 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
             ? View.Table.Seats.Where(seat => seat.Address.Length > 0 && View.IsRecent(seat.AnsweredIn))
             : base.Peers;
 
-        public override bool EndIfLogIsLost(string stream) => flaw != SeatFlaw.EmptyVoterStarts && base.EndIfLogIsLost(stream);
+        public override bool EndIfLogIsLost(string stream) =>
+            flaw != (View.Table.Needed.Any(seat => seat.Id == Seat!.Id) ? SeatFlaw.EmptyVoterStarts : SeatFlaw.EmptySpareStarts)
+            && base.EndIfLogIsLost(stream);
 
         protected override void EndBeforeRelease()
         {

@@ -104,6 +104,12 @@ internal sealed class SeatsRun
             return;
         if (Random.Percent(20))
         {
+            LoseRowsAfterOutage();
+            return;
+        }
+
+        if (Random.Percent(20))
+        {
             losses.LoadForeignRows();
             Demand(RowLosses.GivesWay, 2 * Wait, () => Processes.Count == 0);
             return;
@@ -116,6 +122,19 @@ internal sealed class SeatsRun
         World.Pass(Second);
         var process = Processes[0];
         Demand(RowLosses.NoFounding, 2 * Wait, () => process is { IsUp: false, Holder.Seat: null });
+    }
+
+    /// <summary>The holds end before the database returns, and it lacks the last rows of one seat.</summary>
+    private void LoseRowsAfterOutage()
+    {
+        var (row, earlier) = (Processes[0].Journal.Rows.LastRows.First(), Checker.Table.Loss);
+        var stream = Database.Content[row.Stream];
+        _replicas.IsSuspended = true;
+        Database.Restore(Database.Content.With(row.Stream, stream.KeepNewest(rows: 0, deletesSnapshots: false)));
+        Database.TakeAway(Wait + Second);
+        Checker.Lose();
+        Checker.MayLoseVotes = true;
+        Demand(RowLosses.Reports, 2 * Wait + 10 * Second, () => Checker.Table.Loss != earlier);
     }
 
     private bool DeployCalmly()

@@ -16,8 +16,8 @@ internal sealed class SeatsSubject : Subject
     [
         SeatsChecker.OneHolder, SeatsChecker.Original, SeatsChecker.ReadsAll, SeatsChecker.Fenced, SeatsChecker.NoGap,
         SeatsChecker.OneFounder, SeatsChecker.Kept, SeatsChecker.EndsInTime, SeatsChecker.NoFalseLoss, SeatsRun.Recovers, SeatsRun.NoWait,
-        SeatsRun.Bounded, RowLosses.Repairs, RowLosses.NoFounding, RowLosses.GivesWay, HistoryChecker.OwnHistory,
-        HistoryChecker.OwnDatabase,
+        SeatsRun.Bounded, RowLosses.Repairs, RowLosses.NoFounding, RowLosses.GivesWay, RowLosses.Reports,
+        HistoryChecker.OwnHistory, HistoryChecker.OwnDatabase,
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
@@ -53,6 +53,8 @@ internal sealed class SeatsSubject : Subject
         New("rule 13: unknown take overwritten", SeatFlaw.RepairsOverUnknownTakes, HistoryChecker.OwnHistory),
         New("rule 13: rows counted, but not compared", SeatFlaw.RowsNotCompared, HistoryChecker.OwnHistory),
         New("rule 13: write sent long after the last check", SeatFlaw.WritesAfterAPause, HistoryChecker.OwnHistory),
+        New("rule 13: loss recorded during a restore", SeatFlaw.IndexIgnored, HistoryChecker.OwnHistory),
+        New("rule 13: loss of a seat without a hold not recorded", SeatFlaw.LateLossNotReported, RowLosses.Reports),
         New("rule 13: process stays beside another history", SeatFlaw.NeverGivesWay, RowLosses.GivesWay),
         New("rule 14: any recent address contacted", SeatFlaw.ContactsAnyRecentAddress, HistoryChecker.OwnDatabase),
         New("journal of a member discarded", SeatFlaw.DiscardsMembers, SeatsChecker.Kept),

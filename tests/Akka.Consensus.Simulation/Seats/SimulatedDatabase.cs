@@ -18,6 +18,7 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
     private readonly List<(string Process, Statement Statement)> _late = [];
     private readonly Dictionary<string, long> _tableReadAt = [];
     private long _awayForAllUntil;
+    private long _indexedAt;
     private int _slow;
 
     // A restore or a failover ends all connections, with the statements that are under way, unless a pooler keeps them.
@@ -27,6 +28,9 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
 
     /// <inheritdoc cref="DatabaseServers.Durable"/>
     public DatabaseContent Content => Servers.Durable;
+
+    /// <summary>Whether a restore has loaded the rows, but not yet created the indexes.</summary>
+    public bool LacksIndex => world.Schedule.Now < _indexedAt;
 
     /// <summary>Whether no slow statement or slow answer is under way.</summary>
     public bool IsCalm => _slow == 0;
@@ -62,6 +66,8 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
         if (!keepsStatements)
             EndConnections();
     }
+
+    public void DropIndex(long length) => _indexedAt = world.Schedule.Now + length;
 
     public void EndConnections()
     {
@@ -127,7 +133,8 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
 
         void Complete()
         {
-            statement.Failure = Execute(process, statement) ? null : Duplicate;
+            statement.Failure = statement is RequireIndex && LacksIndex ? "The index is missing."
+                : Execute(process, statement) ? null : Duplicate;
 
             // A late insert is most dangerous just after a journal has been read.
             if (statement is CheckSeats { Ranges: [.., { Last: long.MaxValue }] } && Random.Percent(10))

@@ -42,7 +42,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
             _ = new BorrowedNode(system, consensus, borrowed, loan);
         }
 
-        if (!Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId))
+        if (!Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId) && keeper.Read(holder => holder.Loans.Current.Count == 0))
             keeper.Plugins.CloseIdleConnections();
         LogLoss(keeper.RecordedLoss);
         var wasFailing = _failure.IsReported;

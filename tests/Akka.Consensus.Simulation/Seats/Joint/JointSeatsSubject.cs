@@ -61,6 +61,7 @@ internal sealed class JointSeatsSubject : Subject
         New("rule 12: borrowed node without an acceptor of Paxos Commit", SeatFlaw.BorrowsOnlyTheLog, Liveness.Rule(LastReplica.Decides)),
         New("rule 13: loss not recorded by a process that exits", SeatFlaw.LossNotReported, "L1"),
         New("voter starts on an empty journal", SeatFlaw.EmptyVoterStarts, Liveness.Rule(Operations.Settles)),
+        New("learner starts on an empty journal", SeatFlaw.EmptySpareStarts, Liveness.Rule(Operations.Settles)),
         New("spare seat without a journal keeps its id", SeatFlaw.EmptySpareKeepsItsId, Liveness.Rule(Operations.Settles)),
         InDuels("silent seat never taken", SeatFlaw.NeverTakes, Liveness.Rule(Operations.Serves)),
         New("voters never shrink to one", GroupFlaw.PolicyOfDisks, Operations.Quorum),

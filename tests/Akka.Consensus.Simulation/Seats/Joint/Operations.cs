@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Members;
 
@@ -129,6 +130,8 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         if (replicas.Wanted == 1)
             Start(1);
         Stop(Some(1));
+        if (random.Percent(40))
+            AwaitTake();
         var losses = new RowLosses(replicas, random);
         losses.Wipe();
         World.Pass(Second);
@@ -153,6 +156,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         group.AbandonLog();
         replicas.IsSuspended = true;
         new DatabaseSwap(replicas).Begin(content, history, outlastsHolds: false);
+        replicas.Database.DropIndex(random.Between(0, replicas.Plan.Wait * 2 / 3));
         replicas.Proofs.AddRange(history.Table.Seats.Select(seat => seat.Holder).Where(process => process != 0));
         Demand(Survivors, SettleTime, () => replicas.Processes.TrueForAll(process => process.IsPaused));
         replicas.Processes.ForEach(process => process.Stop());
@@ -163,6 +167,14 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         World.Probes.Hit(JointProbe.LockWasGrantedAfterASwap);
         holder.Crash();
         World.Pass(LongSession);
+    }
+
+    /// <summary>Starts a replica, and pauses it between its take and the reading of its journal.</summary>
+    private void AwaitTake()
+    {
+        replicas.Wanted++;
+        Demand(Settles, SettleTime, () => replicas.Processes.Count(process => process.Holder.Phase == SeatPhase.Held) == replicas.Wanted);
+        replicas.Processes[^1].Pause(4 * Second, stopsClock: false);
     }
 
     private void StopClients()
