@@ -41,7 +41,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
             yield return statement;
         if (outcome.HasFailed)
             yield break;
-        if (Math.Max(known, range.Highest) == holder.Seat.RowBase && holder.EndIfLogIsLost(stream))
+        if (found.Count == 0 && Math.Max(known, range.Highest) == holder.Seat.RowBase && holder.EndIfLogIsLost(stream))
         {
             outcome.Failure = Refusal;
             yield break;
