@@ -34,8 +34,8 @@ internal class LossResponse(long process, SeatSettings settings, SeatView view, 
     public SeatTable Restore(NodeStatus node) => Record(view.Table with { }, view.Setback!.Cause, intactIn: view.Table.Number, node);
 
     /// <summary>The record of a process that exits without a repair. It changes nothing for a majority that runs on that table.</summary>
-    public virtual SeatTable Report(SeatTable table, NodeStatus node) =>
-        Record(table, LossCause.LostCommits, intactIn: table.Number, node with { Membership = Membership.Unknown });
+    public virtual SeatTable Report(SeatTable table, LossCause cause, NodeStatus node) =>
+        Record(table, cause, intactIn: table.Number, node with { Membership = Membership.Unknown });
 
     /// <summary>The table with this process's next step.</summary>
     public SeatTable Next(SeatTable table, NodeStatus node)

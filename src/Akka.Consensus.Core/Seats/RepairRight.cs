@@ -14,8 +14,8 @@ internal class RepairRight(SeatSettings settings, SeatView view, RowRepair repai
     /// <summary>Whether the process has accepted another table than its own. Nothing that its node knows belongs there.</summary>
     public bool HasGivenWay { get; private set; }
 
-    /// <summary>Whether it has yet to record the loss in that table.</summary>
-    public bool OwesReport { get; set; }
+    /// <summary>The loss that it has yet to record in that table; null for none.</summary>
+    public LossCause? OwedReport { get; set; }
 
     /// <summary>Whether it exits without any write, because others may have continued without it.</summary>
     public bool MustNotWrite { get; private set; }
@@ -33,9 +33,10 @@ internal class RepairRight(SeatSettings settings, SeatView view, RowRepair repai
     /// <param name="heldUntil">The end of its hold.</param>
     public void GiveWay(Seat? opened, TimeSpan heldUntil)
     {
-        OwesReport = opened is not null
+        var reports = opened is not null
             && (HasHold(view.Setback?.Since ?? view.Now, heldUntil) || KeepsSeat(view.Setback?.Found ?? view.Table, opened));
-        (HasGivenWay, MustNotWrite) = (true, !OwesReport);
+        OwedReport = reports ? view.Setback?.Cause ?? repair.Cause ?? LossCause.LostCommits : null;
+        (HasGivenWay, MustNotWrite) = (true, !reports);
         view.Forget();
     }
 

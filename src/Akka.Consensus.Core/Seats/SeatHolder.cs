@@ -180,9 +180,10 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             yield break;
         foreach (var statement in Writer.Change(HasOutlived || Right.HasGivenWay ? left : left.With(Node.Membership), outcome))
             yield return statement;
-        Right.OwesReport &= view.Table.Loss?.NoticedIn != left.Loss?.NoticedIn;
+        if (view.Table.Loss?.NoticedIn == left.Loss?.NoticedIn)
+            Right.OwedReport = null;
         var isHeld = view.Table.Seats.Any(seat => Borrowed is null ? seat.Holder == process : IsOwn(seat));
-        if (!outcome.HasFailed && (isHeld || Right.OwesReport))
+        if (!outcome.HasFailed && (isHeld || Right.OwedReport is not null))
             outcome.Failure = "The table of seats has changed.";
     }
 
@@ -226,8 +227,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     private SeatTable Left(SeatTable table, Farewell farewell)
     {
-        if (Right.OwesReport && !table.Seats.IsEmpty)
-            table = losses.Report(table, Node);
+        if (Right.OwedReport is { } cause && !table.Seats.IsEmpty)
+            table = losses.Report(table, cause, Node);
         if (Borrowed is null && Seat is not null)
             table = Loans.WithoutEnded(table, Seat);
         return table.Seats.FirstOrDefault(IsOwn) is { } held ? table.With(held.Released(farewell))

@@ -134,8 +134,8 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
 
         public override bool HasOutlived(long openedIn) => flaw != SeatFlaw.SurvivorsOutliveARollback && base.HasOutlived(openedIn);
 
-        public override SeatTable Report(SeatTable table, NodeStatus node) =>
-            flaw == SeatFlaw.LossNotReported ? table : base.Report(table, node);
+        public override SeatTable Report(SeatTable table, LossCause cause, NodeStatus node) =>
+            flaw == SeatFlaw.LossNotReported ? table : base.Report(table, cause, node);
     }
 
     private sealed class WrongLoans(long process, SeatSettings settings, SeatView view, Func<Seat, SeatHolder> newHolder, SeatFlaw flaw)
