@@ -31,13 +31,15 @@ internal sealed class HistoryChecker(ReplicaSet replicas)
             _reporters.Add(process);
         if (next is not WriteStatement write)
             return;
-        if (replicas.Database.LacksIndex && process.IsOutsider && write is InsertRows { Batch.Stream: SeatTable.Stream })
-            World.Violate(OwnHistory, $"{process.Name} adds a row to a table that a restore is still filling");
         if (IsRepair(process.Holder, write) && !process.HasHold)
             World.Violate(OwnHistory, $"{process.Name} writes rows back without a hold");
         if (process.Holder.View.Setback?.Found.Seats.FirstOrDefault(s => !s.IsFree && !takes.Contains((s.Holder, s.TakenIn))) is { } taken)
             World.Violate(OwnHistory, $"{process.Name} writes over a take of {taken.Name} that it has never seen");
-        if (process.IsOutsider && World.Schedule.Now >= _restoredAt && !IsReport(process, write))
+        if (!process.IsOutsider || World.Schedule.Now < _restoredAt)
+            return;
+        if (replicas.Database.LacksIndex && write is InsertRows)
+            World.Violate(OwnHistory, $"{process.Name} adds a row to a table that a restore is still filling");
+        if (!IsReport(process, write))
             World.Violate(OwnHistory, $"{process.Name} changes a database that was restored without it");
     }
 
