@@ -133,8 +133,7 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
 
         void Complete()
         {
-            statement.Failure = statement is RequireIndex && LacksIndex ? "The index is missing."
-                : Execute(process, statement) ? null : Duplicate;
+            statement.Failure = Execute(process, statement) ? FindMissingIndex() : Duplicate;
 
             // A late insert is most dangerous just after a journal has been read.
             if (statement is CheckSeats { Ranges: [.., { Last: long.MaxValue }] } && Random.Percent(10))
@@ -159,9 +158,12 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
 
             server.Content.Answer(statement);
             var (commits, after) = (server.Content.Commits(statement), server.Content.After(statement));
-            (statement.Failure, server.Content) = (after is null ? Duplicate : null, after ?? server.Content);
+            (statement.Failure, server.Content) = (after is null ? Duplicate : FindMissingIndex(), after ?? server.Content);
             world.Schedule.After(commits ? CancelledAfter() : 0, () => Transmit(process, answered));
         }
+
+        // A standby repeats the stages of a restore.
+        string? FindMissingIndex() => statement is RequireIndex && LacksIndex ? "The index is missing." : null;
 
         // The application's timeout for the plugin's statements is at least a second.
         long CancelledAfter() => statement is CheckRows { Update: { } update }
