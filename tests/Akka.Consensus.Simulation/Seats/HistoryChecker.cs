@@ -11,7 +11,10 @@ internal sealed class HistoryChecker(ReplicaSet replicas)
 
     private readonly Dictionary<SeatProcess, (SeatTable Table, HashSet<(long Holder, long TakenIn)> Takes)> _seen = [];
 
-    // The outsiders that still had a hold when the restore was complete, or whose seat the dump has.
+    // When each hold would run out. The locks that it has confirmed may last that long, also after its release.
+    private readonly Dictionary<SeatProcess, long> _holdEnds = [];
+
+    // The outsiders whose hold has outlasted the restore, or whose seat the dump has.
     private readonly HashSet<SeatProcess> _reporters = [];
     private long _restoredAt;
 
@@ -26,8 +29,10 @@ internal sealed class HistoryChecker(ReplicaSet replicas)
         var takes = TakesSeenBy(process);
         if (next is NotifyNode && process.Owner is null)
             CheckPeers(process);
+        if (process.HasHold)
+            _holdEnds[process] = process.HoldEndsAt;
         if (process.IsOutsider && World.Schedule.Now >= _restoredAt
-            && (process.HasHold || replicas.Checker.Table.Seats.Any(seat => seat.Holder == process.Id)))
+            && (_holdEnds.GetValueOrDefault(process) > _restoredAt || HasSeatInDump(process)))
             _reporters.Add(process);
         if (next is not WriteStatement write)
             return;
@@ -50,6 +55,8 @@ internal sealed class HistoryChecker(ReplicaSet replicas)
         StoreSnapshot store => store.Number <= holder.Repair.Snapshots.LastOf(store.Stream),
         _ => false,
     };
+
+    private bool HasSeatInDump(SeatProcess process) => replicas.Checker.Table.Seats.Any(seat => seat.Holder == process.Id);
 
     /// <summary>Whether a row only records the loss, and frees its writer's seats.</summary>
     private bool IsReport(SeatProcess process, WriteStatement write)
