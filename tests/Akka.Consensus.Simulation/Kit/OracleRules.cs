@@ -117,6 +117,8 @@ internal static class OracleRules
         ["H7"] = "a journal is discarded only if the group has removed its id, and no transaction can need it",
         ["H8"] = "a hold ends before another process could take the seat, had it challenged the holder just after its last update",
         ["H9"] = "a loss of rows is recorded only if the database has lost some",
+        ["H10"] = "a process writes rows back only with a hold, and changes no database that was restored without it",
+        ["H11"] = "a process contacts only processes that use its database",
 
         // Limits
         ["B1"] = "nothing that an input can make grow exceeds its limit",
