@@ -71,6 +71,7 @@ internal sealed class PluginConnector
         IDisposable? owner = null;
         try
         {
+            using var outside = AmbientTransaction.Suppress();
             var type = Load("LinqToDB.Data.DataConnection, linq2db");
             object[] arguments = [connectionString is null ? _dataOptions! : OptionsFor(connectionString)];
             owner = (IDisposable)Activator.CreateInstance(type, Direct, binder: null, arguments, culture: null)!;

@@ -95,6 +95,7 @@ internal sealed class PostgresDatabase
         connection.ConnectionString = connectionString;
         try
         {
+            using var outside = AmbientTransaction.Suppress();
             connection.Open();
             return connection;
         }
