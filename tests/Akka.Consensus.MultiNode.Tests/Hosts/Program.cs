@@ -30,6 +30,12 @@ public static class Program
             return 0;
         }
 
+        if (arguments is [SeatedHost.Command, var folder, var end])
+        {
+            await SeatedHost.RunAsync(folder, Enum.Parse<SeatedHost.End>(end));
+            return 0;
+        }
+
         if (arguments is [Docs.LaptopSpec.Command, .. var options])
         {
             await Manual.Laptop.RunAsync(options);

@@ -30,6 +30,7 @@ internal sealed class KeeperThread
     private readonly SemaphoreSlim _wakeUp = new(0);
     private volatile ISeatUser? _node;
     private volatile bool _isReleasing;
+    private volatile bool _hasGivenUpRelease;
 
     /// <summary>Begins to choose a seat.</summary>
     /// <param name="plugins">Prepared plugins. They are disposed with the release.</param>
@@ -76,6 +77,9 @@ internal sealed class KeeperThread
 
     /// <summary>Completes when the release has succeeded or failed.</summary>
     public Task Released => _released.Task;
+
+    /// <summary>Whether a call of <see cref="Release"/> has returned without the database's confirmation.</summary>
+    public bool HasGivenUpRelease => _hasGivenUpRelease;
 
     /// <summary>Why this process or its group cannot go on; null if they can.</summary>
     public string? Problem => Read(holder => holder.Failure is { } failure
@@ -135,6 +139,7 @@ internal sealed class KeeperThread
 
         WakeUp();
         var isReleased = _released.Task.Wait(limit ?? SeatKeeper.ReleaseTime) && _released.Task.Result;
+        _hasGivenUpRelease = !isReleased;
 
         // The owner repeats the release of a borrowed seat.
         var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted && !_isBorrowed;

@@ -68,7 +68,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
             keeper = guard.Begin(() => new KeeperThread(plugins, times, settings.DataDirectory, settings.Group));
-            CrashRelease.Arm(keeper);
+            ExitRelease.Arm(keeper);
             while (WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
             ChosenSeat.Offer(keeper.Chosen.Result.Id, guard, [.. warnings, .. _reports.Summary]);
