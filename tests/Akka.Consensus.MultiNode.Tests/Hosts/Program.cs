@@ -36,6 +36,13 @@ public static class Program
             return 0;
         }
 
+        // WebApplicationFactory calls this method, with the settings of the host as arguments.
+        if (arguments.Contains("--environment=Testing"))
+        {
+            await Manual.Program.RunAsync(arguments);
+            return 0;
+        }
+
         if (arguments is [Docs.LaptopSpec.Command, .. var options])
         {
             await Manual.Laptop.RunAsync(options);
