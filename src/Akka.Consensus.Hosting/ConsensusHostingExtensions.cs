@@ -1,6 +1,8 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Journal.Plugin;
 using Akka.DependencyInjection;
@@ -27,7 +29,7 @@ public static class ConsensusHostingExtensions
     /// </remarks>
     public static IServiceCollection AddReplicatedLocks(this IServiceCollection services)
     {
-        services.AddHostedService<TlsTransport>();
+        services.AddHostedService<TlsTransport>().AddHostedService<UnclaimedSeat>();
         services.TryAddSingleton(provider => ReplicatedLocks.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ConsensusRegister.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ReplicatedStateMachines.Get(SystemOf(provider)));
@@ -59,7 +61,10 @@ public static class ConsensusHostingExtensions
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="options">Settings that take precedence over HOCON.</param>
-    public static AkkaConfigurationBuilder WithConsensus(this AkkaConfigurationBuilder builder, ConsensusOptions options)
+    public static AkkaConfigurationBuilder WithConsensus(this AkkaConfigurationBuilder builder, ConsensusOptions options) =>
+        builder.WithConsensus(options, program: Assembly.GetEntryAssembly()?.GetName().Name);
+
+    internal static AkkaConfigurationBuilder WithConsensus(this AkkaConfigurationBuilder builder, ConsensusOptions options, string? program)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
@@ -72,11 +77,17 @@ public static class ConsensusHostingExtensions
         // A seat gets only the setups that concern its database. Others may refer to the application's services.
         var plugins = ActorSystemSetup.Create([.. builder.Setups.Where(setup => setup is StatementInterceptor
             || setup.GetType().Name.EndsWith("DataOptionsSetup", StringComparison.Ordinal))]);
-        if (NodeSetup.Of(builder.Configuration.GetOrElse(Config.Empty)).Identify(plugins) is { IsEmpty: false } roles)
+        var node = NodeSetup.Of(builder.Configuration.GetOrElse(Config.Empty));
+        var seat = node is SeatSetup seated ? DeferredSeat.AddTo(builder, seated, plugins, program) : null;
+        if (seat is null && node.Identify(plugins) is { IsEmpty: false } roles)
             builder.AddHocon(roles, HoconAddMode.Prepend);
         if (options.StateMachines.Count > 0)
             builder.AddSetup(new StateMachineSetup(options.StateMachines.AsReadOnly()));
-        return builder.StartActors((system, _) => Start(system));
+        return builder.StartActors((system, _) =>
+        {
+            Start(system);
+            seat?.Report(system);
+        });
     }
 
     /// <summary>

@@ -40,7 +40,10 @@ public sealed class ConsensusLeaseOption : LeaseOptionBase
     {
         ArgumentNullException.ThrowIfNull(builder);
         builder.AddHocon(ToHocon(), HoconAddMode.Prepend);
-        builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
+
+        // WithConsensus has added them then. Adding them again compares their values, which could choose the seat too early.
+        if (!DeferredSeat.Of(builder).Any())
+            builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
     }
 
     private Config ToHocon() => new Hocon(ConfigPath)

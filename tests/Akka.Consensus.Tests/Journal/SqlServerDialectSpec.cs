@@ -31,6 +31,7 @@ public sealed class SqlServerDialectSpec
             SqlServerDialect.ReadSnapshotReads,
             SqlServerDialect.EnableSnapshotReads,
             Dialect.FindTable(table),
+            Dialect.FindAnyTable,
             Dialect.ListUniqueColumns(table),
             Dialect.ListIds(table),
             Dialect.CreateUniqueIndex(table),

@@ -59,6 +59,19 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     }
 
     [Fact]
+    public void A_missing_database_should_be_explained_by_the_order_of_the_start()
+    {
+        var config = Configuration.ConfigurationFactory.ParseString($"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}")
+            .WithFallback(PluginVoterSpec.Plugins("PostgreSQL", server.ConnectionTo("missing"))).WithFallback(Consensus.DefaultConfig());
+
+        var refusal = Assert.Throws<JournalException>(() =>
+            SeatStart.Choose(ConsensusSettings.Create(config), config, ActorSystemSetup.Empty, waitsForDatabase: false));
+
+        Assert.Contains("database \"missing\" does not exist", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("between Build() and Run()", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_seat_should_accept_a_connection_string_with_multiplexing_and_several_lines()
     {
         await using var replica = await StartAsync("PostgreSQL.15", "\n  Multiplexing=true;\n  Minimum Pool Size=1\n");

@@ -15,6 +15,17 @@ internal static class ChosenSeat
     /// <summary>The warnings of the choice, which the application's log has not got yet.</summary>
     public static IReadOnlyList<string> WarningsOf(NodeId id) => Unclaimed.TryGetValue(id, out var chosen) ? chosen.Warnings : [];
 
+    /// <summary>Returns what releases this offer unless it was claimed. It does not affect a later offer with the same id.</summary>
+    public static Action WithdrawalOf(NodeId id)
+    {
+        var offer = Unclaimed[id];
+        return () =>
+        {
+            if (Unclaimed.TryRemove(new(id, offer)))
+                offer.Guard.Dispose();
+        };
+    }
+
     public static ConsensusConfigurationException NotChosen() => new("akka.consensus.in-database is on, so the node's id comes from the "
         + "database. Create each ActorSystem with a new result of Consensus.Identify(config), or call WithConsensus after that setting "
         + "is added.");

@@ -62,6 +62,9 @@ internal sealed class SeatPlugins : IDisposable
     /// <summary>What <see cref="Prepare"/> has found that does not stop the start.</summary>
     public IReadOnlyList<string> Warnings { get; private set; } = [];
 
+    /// <summary>Whether the journal's database had no table at all before <see cref="Prepare"/> created the journal's.</summary>
+    public bool FoundEmptyDatabase { get; private set; }
+
     /// <summary>The form of the payloads. Every write must take its payload from here, so that none is cut off.</summary>
     public PluginFormat Format { get; } = new() { IsPlain = true };
 
@@ -80,8 +83,12 @@ internal sealed class SeatPlugins : IDisposable
         Add(_snapshots, _snapshotDatabase, own.SnapshotsId);
         Database.RequireDurable();
         _snapshotDatabase.RequireDurable();
-        EnsureTable(_journal, Database.RequireUniqueIndex, () => CreateTables(own.JournalId, Database.Owner,
-            plugins => plugins.JournalFor(own.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#")));
+        EnsureTable(_journal, Database.RequireUniqueIndex, () =>
+        {
+            FoundEmptyDatabase |= Database.IsEmpty();
+            CreateTables(own.JournalId, Database.Owner,
+                plugins => plugins.JournalFor(own.JournalId), thread => new PluginEvents(thread, _prefix).Highest("#"));
+        });
         EnsureTable(_snapshots, RequireSnapshotTable, () => CreateTables(own.SnapshotsId, _snapshotDatabase.Owner,
             plugins => plugins.SnapshotStoreFor(own.SnapshotsId), thread => new PluginSnapshots(thread, _prefix).Latest("#")));
         var bytes = _system.Serialization.FindSerializerForType(typeof(byte[]));

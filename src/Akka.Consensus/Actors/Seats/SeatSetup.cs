@@ -19,6 +19,9 @@ namespace Akka.Consensus.Actors.Seats;
 /// <remarks>Its data directory may be read-only, and the seat's next holder does not have it. So nothing is marked there.</remarks>
 internal sealed class SeatSetup(Config config) : NodeSetup(config)
 {
+    private const string ReuseKey = "akka.remote.dot-netty.tcp.tcp-reuse-addr";
+    private const string AkkasReuse = "off-for-windows";
+
     /// <summary>A simulation may read these settings, but chooses no seat. Its nodes keep their fixed ids.</summary>
     public override bool ManagesMembers => Settings.Name.Length > 0;
 
@@ -43,9 +46,20 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
     /// <summary>Null until the journal is open, and so in a process that lacks the voters' role.</summary>
     public KeeperThread? Keeper => (Store as SeatStore)?.Keeper;
 
-    public override Config Identify(ActorSystemSetup setup)
+    /// <summary>
+    /// With Akka's default, Linux lets a second process listen on the node's port, and the cluster then quarantines the first. No lock of
+    /// a data directory stops that process. A restart gets its port in either case.
+    /// </summary>
+    /// <returns>Empty if the application has chosen another value than the default.</returns>
+    public static Config ExclusivePort(Config present) =>
+        present.GetString(ReuseKey, AkkasReuse) == AkkasReuse ? $"{ReuseKey} = off" : Config.Empty;
+
+    public override Config Identify(ActorSystemSetup setup) => Identify(setup, waitsForDatabase: true).WithFallback(ExclusivePort(Config));
+
+    /// <inheritdoc cref="SeatStart.Choose" path="/exception"/>
+    public Config Identify(ActorSystemSetup setup, bool waitsForDatabase)
     {
-        var seat = SeatStart.Choose(Settings, Config, setup);
+        var seat = SeatStart.Choose(Settings, Config, setup, waitsForDatabase: waitsForDatabase);
         return NodeRoles.Of(seat.WithFallback(Config), joins: true).WithFallback(seat);
     }
 

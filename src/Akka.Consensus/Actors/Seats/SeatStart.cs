@@ -8,8 +8,11 @@ using Akka.Consensus.Journal.Plugin;
 namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>Chooses this process's seat before its ActorSystem exists, because the node's id is one of its cluster roles.</summary>
-internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, StartGuard guard)
+internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, StartGuard guard, bool waitsForDatabase)
 {
+    private const string CreationOrder = "No hosted service starts while this process waits. If the application creates its database, "
+        + "it must do that before the host starts, between Build() and Run().";
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly TimeSpan _begunAt = Clock.Now;
@@ -24,11 +27,13 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
     /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
     /// <param name="guard">Null except in specs.</param>
+    /// <param name="waitsForDatabase">False to fail if the first attempt to use the database does.</param>
     /// <returns>The node's name, id and data directory.</returns>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
     /// <exception cref="JournalException">The database cannot be reached, or could lose a vote.</exception>
     /// <exception cref="OperationCanceledException">The process was told to stop.</exception>
-    public static Config Choose(ConsensusSettings settings, Config config, ActorSystemSetup setup, StartGuard? guard = null)
+    public static Config Choose(ConsensusSettings settings, Config config, ActorSystemSetup setup, StartGuard? guard = null,
+        bool waitsForDatabase = true)
     {
         if (ChosenSeat.IsOffered(settings.NodeId))
             return Config.Empty;
@@ -36,7 +41,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
             throw HasOwnName();
         var plugins = new SeatPlugins(config, setup, settings.Journal, settings.Group);
         var untested = PluginChecks.WarnOfUntested(config, setup, settings.Journal);
-        var keeper = new SeatStart(settings, plugins, guard ?? StartGuard.ForThisProcess()).Run(untested);
+        var keeper = new SeatStart(settings, plugins, guard ?? StartGuard.ForThisProcess(), waitsForDatabase).Run(untested);
         var seat = keeper.Chosen.Result;
         return ConfigurationFactory.ParseString($$"""
             akka.consensus {
@@ -57,6 +62,8 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
         {
             while (PrepareUnlessStopped() is { } problem)
             {
+                if (!waitsForDatabase)
+                    throw new JournalException(problem);
                 Report(problem, isFailure: true);
                 Thread.Sleep(RetryInterval);
             }
@@ -108,7 +115,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
         }
         catch (Exception failure) when (failure is IOException or TimeoutException)
         {
-            return failure.Message;
+            return DatabaseErrors.IsMissingDatabase(failure) ? $"{failure.Message} {CreationOrder}" : failure.Message;
         }
     }
 

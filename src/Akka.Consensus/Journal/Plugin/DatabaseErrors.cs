@@ -20,6 +20,14 @@ internal static class DatabaseErrors
         _ => CodeOf(failure) is (MySql, 1290 or 1792 or 1036 or 1836 or 1874) or (SqlServer, 3906) || IsReadOnly(failure.InnerException),
     };
 
+    /// <summary>Whether a failure, or its cause, says that the database does not exist.</summary>
+    public static bool IsMissingDatabase(Exception? failure) => failure switch
+    {
+        null => false,
+        DbException { SqlState: "3D000" } => true,
+        _ => CodeOf(failure) is (MySql, 1049) or (SqlServer, 4060) || IsMissingDatabase(failure.InnerException),
+    };
+
     /// <summary>Which rule of a table has forbidden an update, as a sentence; null for any other failure.</summary>
     /// <remarks>PostgreSQL names a publication only in the error's detail, which Npgsql hides.</remarks>
     public static string? FindDenial(Exception failure) => ((failure as DbException)?.SqlState, CodeOf(failure)) switch

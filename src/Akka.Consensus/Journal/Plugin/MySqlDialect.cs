@@ -19,6 +19,8 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
     public override string UpdateAndSelect(string table, string change, string row, string query) =>
         $"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION; {base.UpdateAndSelect(table, change, row, query)}; COMMIT";
 
+    public override string FindAnyTable => "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() LIMIT 1";
+
     public override string FindTable(JournalNames table) => $"SELECT 1 FROM information_schema.tables WHERE {Is(table)}";
 
     // A key on the first characters of a column would refuse rows of other persistence ids.

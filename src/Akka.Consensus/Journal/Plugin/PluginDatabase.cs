@@ -79,11 +79,25 @@ internal sealed class PluginDatabase
         if (Use(connection => connection.Query(Dialect.FindTable(table))) is null)
         {
             throw new IOException($"The table {Dialect.NameOf(table)} of {Owner} does not exist, or this user may not see it."
-                + (_connector.Settings.GetBoolean("auto-initialize") ? "" : " Create it, or turn on the plugin's auto-initialize."));
+                + (_connector.Settings.GetBoolean("auto-initialize") ? "" : " Create it, or turn on the plugin's auto-initialize. If the "
+                    + "application creates it, it must do that before the host starts, between Build() and Run()."));
         }
 
         if (Use(connection => FindFault(connection, table)) is { } problem)
             throw new JournalException($"The table {Dialect.NameOf(table)} of {Owner} {problem}");
+    }
+
+    /// <summary>Whether the database has no table that this user can see. False if it does not tell.</summary>
+    public bool IsEmpty()
+    {
+        try
+        {
+            return Use(connection => connection.Query(Dialect.FindAnyTable)) is null;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Whether the table has a row whose persistence id begins with this text, which begins with <see cref="Prefix"/>.</summary>

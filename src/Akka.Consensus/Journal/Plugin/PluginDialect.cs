@@ -57,6 +57,9 @@ internal abstract class PluginDialect
     /// <summary>A query that has a value only if the table exists.</summary>
     public abstract string FindTable(JournalNames table);
 
+    /// <summary>A query that has a value only if the database has a table, other than those of the system.</summary>
+    public abstract string FindAnyTable { get; }
+
     /// <summary>A query for the index and the column of each part of a key that is unique among all rows.</summary>
     public abstract string ListUniqueColumns(JournalNames table);
 

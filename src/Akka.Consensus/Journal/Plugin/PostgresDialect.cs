@@ -27,6 +27,9 @@ internal sealed class PostgresDialect : PluginDialect
         COMMIT
         """;
 
+    public override string FindAnyTable =>
+        "SELECT 1 FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema') LIMIT 1";
+
     public override string FindTable(JournalNames table) => $"SELECT to_regclass({Literal(NameOf(table))})::text";
 
     public override string ListUniqueColumns(JournalNames table) => $"""

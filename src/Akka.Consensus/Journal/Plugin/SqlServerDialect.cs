@@ -29,6 +29,8 @@ internal sealed class SqlServerDialect : PluginDialect
     public override string UpdateAndSelect(string table, string change, string row, string query) =>
         $"SET TRANSACTION ISOLATION LEVEL READ COMMITTED; {base.UpdateAndSelect(table, change, row, query)}";
 
+    public override string FindAnyTable => "SELECT TOP 1 1 FROM sys.tables WHERE is_ms_shipped = 0";
+
     public override string FindTable(JournalNames table) => $"SELECT OBJECT_ID(N{Literal(NameOf(table))})";
 
     // With IGNORE_DUP_KEY, the insert of a duplicate succeeds without a row.

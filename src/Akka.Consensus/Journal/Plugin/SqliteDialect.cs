@@ -19,6 +19,8 @@ internal sealed class SqliteDialect : PluginDialect
     // SQLite has no schemas, and linq2db ignores the name.
     public override string NameOf(JournalNames table) => Quote(table.Table);
 
+    public override string FindAnyTable => "SELECT 1 FROM sqlite_master WHERE type = 'table' LIMIT 1";
+
     public override string FindTable(JournalNames table) => $"SELECT 1 FROM pragma_table_info({Literal(table.Table)})";
 
     public override string ListUniqueColumns(JournalNames table) => $"""

@@ -1,0 +1,30 @@
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>Settings whose values are computed when the first of them is read. Merging configurations does not read them.</summary>
+internal static class DeferredConfig
+{
+    /// <param name="values">Has the values. One that it lacks is empty.</param>
+    /// <param name="texts">The paths of strings and switches.</param>
+    /// <param name="lists">The paths of lists.</param>
+    public static Config Of(Lazy<Config> values, IReadOnlyList<string> texts, IReadOnlyList<string> lists)
+    {
+        var deferred = texts.Concat(lists).Aggregate(new Hocon(""), (hocon, path) => hocon.Add(path, "")).ToConfig();
+        foreach (var path in texts.Concat(lists))
+            deferred.GetValue(path).NewValue(new Element(values, path, isList: lists.Contains(path)));
+        return deferred;
+    }
+
+    private sealed class Element(Lazy<Config> values, string path, bool isList) : IHoconElement
+    {
+        public bool IsString() => !isList;
+
+        public string GetString() => values.Value.GetString(path, "");
+
+        public bool IsArray() => isList;
+
+        public IList<HoconValue> GetArray() => values.Value.GetValue(path)?.GetArray() ?? [];
+    }
+}
