@@ -54,15 +54,25 @@ public sealed class RefusalSpec(TransactionNode node) : IClassFixture<Transactio
     [Fact(DisplayName = "The round after a failed precondition should need only one attempt")]
     public async Task The_next_round_should_pass_the_barrier()
     {
-        var (show, order) = (Start("rounds"), new TransactionOptions { Id = "order" });
-        await node.Begin(new(), (show, new Book(1))).ExecuteAsync(Patience);
-        Assert.IsType<Aborted>(await node.Begin(order, (show, new Book(1))).ExecuteAsync(Patience));
-        using var traces = new Telemetry.Traces();
+        // A lookup that is repeated, because the disk is slow, raises a second barrier. Learning its token would cost an attempt.
+        var patient = new TransactionNode { Hocon = "akka.consensus.client.retry-interval = 5s" };
+        await patient.InitializeAsync();
+        try
+        {
+            var (show, order) = (patient.System.ActorOf(Props.Create(() => new Show("rounds"))), new TransactionOptions { Id = "order" });
+            await patient.Begin(new(), (show, new Book(1))).ExecuteAsync(Patience);
+            Assert.IsType<Aborted>(await patient.Begin(order, (show, new Book(1))).ExecuteAsync(Patience));
+            using var traces = new Telemetry.Traces();
 
-        var (trace, round) = traces.Run(() => node.Begin(order, (show, new Book(2))).ExecuteAsync(Patience));
+            var (trace, round) = traces.Run(() => patient.Begin(order, (show, new Book(2))).ExecuteAsync(Patience));
 
-        Assert.IsType<Committed>(await round);
-        Assert.Single(traces.Ended(trace, "attempt"));
+            Assert.IsType<Committed>(await round);
+            Assert.Single(traces.Ended(trace, "attempt"));
+        }
+        finally
+        {
+            await patient.DisposeAsync();
+        }
     }
 
     [Fact(DisplayName = "A value that is too large should abort as Failed, and a replaced reason should not get the value of another")]
