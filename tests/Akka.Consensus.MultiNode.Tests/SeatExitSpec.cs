@@ -15,12 +15,26 @@ public sealed class SeatExitSpec
         // Each process gets its lock only if its predecessor has released the seat.
         foreach (var end in Enum.GetValues<SeatedHost.End>().Append(SeatedHost.End.Exit))
         {
-            await using var process =
-                LoggedProcess.Start("dotnet", typeof(SeatedHost).Assembly.Location, SeatedHost.Command, folder.FullName, $"{end}");
+            await using var process = Start(folder.FullName, end);
             await process.SaidAsync(end == SeatedHost.End.ExitWithHandler ? SeatedHost.LockedAtExit : SeatedHost.Locked);
             Assert.Equal(end == SeatedHost.End.AkkaExitsClr, await process.EndAsync() == 0);
         }
 
         folder.Delete(recursive: true);
     }
+
+    [Fact]
+    public async Task A_host_that_is_stopped_while_it_waits_for_its_database_should_not_crash()
+    {
+        await using var process = Start(Path.Combine(Path.GetTempPath(), $"missing-{Guid.NewGuid():N}"), SeatedHost.End.Exit);
+        await process.SaidAsync("no seat yet");
+
+        process.Signal("TERM");
+
+        Assert.Equal(143, await process.EndAsync());
+        Assert.DoesNotContain(process.Lines, line => line.StartsWith("Unhandled exception", StringComparison.Ordinal));
+    }
+
+    private static LoggedProcess Start(string folder, SeatedHost.End end) =>
+        LoggedProcess.Start("dotnet", typeof(SeatedHost).Assembly.Location, SeatedHost.Command, folder, $"{end}");
 }

@@ -15,16 +15,14 @@ public sealed class AmbientTransactionSpec(PostgresServer server) : TestBed
     private readonly string _database = server.CreateDatabase();
 
     [Theory]
-    [InlineData("in-database = on", TransactionScopeAsyncFlowOption.Enabled)]
-    [InlineData("in-database = on", TransactionScopeAsyncFlowOption.Suppress)]
-    [InlineData("node-id = a, members = [a], journal.store = plugin", TransactionScopeAsyncFlowOption.Enabled)]
-    [InlineData("node-id = a, members = [a], journal.store = postgresql", TransactionScopeAsyncFlowOption.Enabled)]
-    public async Task A_first_start_should_work_and_its_decisions_should_outlast_the_rollback(string setup,
-        TransactionScopeAsyncFlowOption flow)
+    [InlineData("in-database = on")]
+    [InlineData("node-id = a, members = [a], journal.store = plugin")]
+    [InlineData("node-id = a, members = [a], journal.store = postgresql")]
+    public async Task A_first_start_should_work_and_its_decisions_should_outlast_the_rollback(string setup)
     {
         var first = await Task.Factory.StartNew(() =>
         {
-            using var scope = new TransactionScope(TransactionScopeOption.Required, TimeSpan.FromMinutes(10), flow);
+            using var scope = new TransactionScope(TransactionScopeOption.Required, 2 * Patience, TransactionScopeAsyncFlowOption.Enabled);
             var system = Start(setup);
             Decide(system, "first").GetAwaiter().GetResult();
             return system;

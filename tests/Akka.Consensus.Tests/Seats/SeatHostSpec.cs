@@ -26,6 +26,12 @@ public sealed class SeatHostSpec : TestBed
     private const string Generator = "GetDocument.Insider";
     private const string Reuse = "akka.remote.dot-netty.tcp.tcp-reuse-addr";
 
+    // The lease keeps its defaults. Akka compares merged configurations up to their first difference, which must not hide an early read.
+    private const string Times = $$"""
+        akka.cluster { {{TestCluster.Swift}} }
+        akka.consensus.client { request-timeout = 1m, session-ttl = 1m }
+        """;
+
     private string DatabaseFolder => Path.Combine(Folder, "database");
 
     private string Connection => $"Data Source={DatabaseFolder}/shop.db;Pooling=false";
@@ -214,7 +220,7 @@ public sealed class SeatHostSpec : TestBed
         {
             akka.WithRemoting("127.0.0.1", port).WithClustering(new ClusterOptions { Roles = ["back"] })
                 .WithSqlPersistence(Connection, Provider)
-                .AddHocon($"{Silent}{LongTimeouts}{AbruptEnd}akka.cluster {{ {TestCluster.Swift} }}", HoconAddMode.Prepend);
+                .AddHocon($"{Silent}{AbruptEnd}{Times}", HoconAddMode.Prepend);
             var folder = Path.Combine(Folder, Guid.NewGuid().ToString("N"));
             akka.WithConsensus(new ConsensusOptions { InDatabase = true, DataDirectory = folder, TakeoverWait = TimeSpan.FromHours(1) },
                 program);

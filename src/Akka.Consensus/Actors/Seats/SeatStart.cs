@@ -101,7 +101,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     private int WaitAny(Task[] tasks, TimeSpan limit)
     {
         var ended = Task.WaitAny([.. tasks, guard.Stopped], limit);
-        return guard.Stopped.IsCompleted ? throw StartGuard.Cancellation() : ended;
+        return guard.Stopped.IsCompleted ? throw guard.Cancellation : ended;
     }
 
     private string? TryPrepare()

@@ -30,11 +30,12 @@ internal sealed class StartGuard : IDisposable
     /// <summary>Completes if the process still runs after a signal and the release, because the application handles that signal.</summary>
     public Task Stopped => _stopped.Task;
 
+    /// <summary>What the start throws once it is <see cref="Stopped"/>.</summary>
+    public OperationCanceledException Cancellation { get; } =
+        new("This process was told to stop while it started, so it does not keep a seat.");
+
     /// <summary>Linux drops a signal that process 1 of a container does not handle, so that process has to exit by itself.</summary>
     public static StartGuard ForThisProcess() => new(Environment.ProcessId == 1 ? Environment.Exit : null);
-
-    public static OperationCanceledException Cancellation() =>
-        new("This process was told to stop while it started, so it does not keep a seat.");
 
     /// <summary>Begins the choice of a seat, unless the process is stopping.</summary>
     /// <exception cref="OperationCanceledException">The process is stopping.</exception>
@@ -74,7 +75,7 @@ internal sealed class StartGuard : IDisposable
 
         // An earlier exception could end the process before the release, and as a crash.
         Stopped.Wait();
-        throw Cancellation();
+        throw Cancellation;
     }
 
     private bool TryStop(bool isHandled)
@@ -99,6 +100,13 @@ internal sealed class StartGuard : IDisposable
         Thread.Sleep(OtherHandlersTime);
         if (!signal.Cancel)
             _exit?.Invoke(exitCode);
+
+        // A host throws the cancellation out of Main. The application may catch it, but otherwise an ordinary stop would end as a crash.
+        AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
+        {
+            if ((crash.ExceptionObject as Exception)?.GetBaseException() == Cancellation)
+                Environment.Exit(exitCode);
+        };
         _stopped.TrySetResult();
     }
 
