@@ -62,3 +62,15 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 19m
         exp_samples: [{ labels: '{alertname="ConsensusTransactionsAreRefused"}', value: 1 }]
+  - name: a singleton that stays stopped raises one alert until it runs again, and one that moves soon none
+    interval: 1m
+    input_series:
+      - { series: 'akka_consensus_singleton_stopped{group="default", singleton="/user/counter", instance="a"}', values: 0 1x5 0 }
+      - { series: 'akka_consensus_singleton_stopped{group="default", singleton="/user/billing", instance="a"}', values: 0 1 stale }
+      - { series: 'akka_consensus_singleton_stopped{group="default", singleton="/user/billing", instance="b"}', values: _x2 0x5 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
+      - expr: count by (alertname, singleton) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ labels: '{alertname="ConsensusSingletonHasStopped", singleton="/user/counter"}', value: 1 }]
+      - { expr: count(ALERTS), eval_time: 7m, exp_samples: [] }

@@ -9,10 +9,12 @@ internal static class ClusterPage
 {
     public static Html Draw(ClusterActors actors, bool mayAct) => $"""
         {Join(AkkaCluster.ProblemsOf(actors.Clusters), problem => Notice("bad", problem))}
+        {Join(ClusterLines.OfStopped(actors), stopped => Notice("warn", stopped))}
         {(actors.Clusters.Count == 0 ? Of($"""<p class="empty">{AkkaCluster.NoneKnown}</p>""") : None)}
         {Join(actors.Clusters, cluster => Members(cluster, mayAct))}
         <h2>Singletons</h2>
-        {Table("Singletons", "Cluster|Singleton|Node", actors.Singletons, s => [s.Cluster, Prose(s.Path), Who(s.Node)],
+        {Table("Singletons", "Cluster|Singleton|Node", actors.Singletons,
+            s => [s.Cluster, Of($"{Prose(s.Path)} {(s.HasStopped ? Badge("warn", "stopped") : None)}"), Who(s.Node)],
             "No singleton holds a lease.")}
         <h2>Shards</h2>
         {Table("Shards", "Cluster|Region|Node|Count#|Shards", actors.Regions,

@@ -77,6 +77,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The state machine {{ $labels.state_machine }} takes more than 80 % of its limit.
+      - alert: ConsensusSingletonHasStopped
+        expr: akka_consensus_singleton_stopped == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The singleton {{ $labels.singleton }} has stopped on {{ $labels.instance }}, and Akka does not start it again.
+          description: Unless that was intended, restart the process, and wrap the singleton in a BackoffSupervisor.
       - alert: ConsensusTransactionIsStuck
         expr: max by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_transaction_oldest_seconds) > 60
         labels: { severity: warning }

@@ -21,8 +21,11 @@ internal static class ClusterLocks
     /// <summary>Held while an operator removes a member, so that two operators cannot each count on the other's voter.</summary>
     public const string Operator = Prefix + "operator";
 
-    /// <summary>Of the locks that describe the members for operators. They sort last, and no decision depends on them.</summary>
+    /// <summary>Of the locks that describe the members for operators. No decision depends on them, or on a later name.</summary>
     public const string ViewPrefix = Prefix + "view/";
+
+    /// <summary>Of <see cref="StoppedSingleton"/>. It sorts after <see cref="ViewPrefix"/>, because only operators read it.</summary>
+    public const string StoppedSingletonPrefix = Prefix + "without-singleton/";
 
     /// <summary>The value of <see cref="Downed"/> from a witness that has proof. It needs no failure detector.</summary>
     public const string Exited = "Its process has exited.";
@@ -47,6 +50,9 @@ internal static class ClusterLocks
 
     /// <summary>Its grant is the decision to down a member. The value is the reason.</summary>
     public static string Downed(string id) => DownedPrefix + id;
+
+    /// <summary>Held by a member whose singleton has stopped, while the manager at this absolute path keeps the lease.</summary>
+    public static string StoppedSingleton(string id, string manager) => StoppedSingletonPrefix + id + manager;
 
     /// <summary>Held while one end of a dead link is chosen.</summary>
     public static string Arbiter(string system) => $"{Prefix}arbiter/{system}";

@@ -6,8 +6,8 @@ using Akka.Consensus.Names;
 
 namespace Akka.Consensus.Inspection;
 
-/// <summary>Where a singleton or a shard coordinator runs.</summary>
-internal sealed record HostedSingleton(string Cluster, string Path, string Node);
+/// <summary>Which node holds the lease of a singleton or a shard coordinator, and whether it has reported the actor as stopped.</summary>
+internal sealed record HostedSingleton(string Cluster, string Path, string Node, bool HasStopped);
 
 /// <summary>The shards of one region on one node.</summary>
 internal sealed record HostedShards(string Cluster, string Region, string Node, IReadOnlyList<string> Shards);
@@ -27,12 +27,15 @@ internal sealed partial record ClusterActors(List<AkkaCluster> Clusters, List<Ho
 
         // A lease that is held in shared mode has a second lock, with an unambiguous name.
         var leases = (await source.SearchAllAsync(LeaseName.Prefix).ConfigureAwait(false)).Where(held => held.Mode != LockMode.Shared)
-            .Select(held => (Name: Lease().Match(held.Name[LeaseName.Prefix.Length..]).Groups, Node: NodeOf(held))).ToList();
+            .Select(held => (Name: Lease().Match(held.Name[LeaseName.Prefix.Length..]).Groups, Node: NodeOf(held), held.Session)).ToList();
+        var stopped = await StoppedSingleton.ReadAsync(source, clusters).ConfigureAwait(false);
         var singletons =
             from lease in leases
             where lease.Name["path"].Success
             orderby lease.Name["path"].Value.EndsWith(Coordinator, StringComparison.Ordinal)
-            select new HostedSingleton(ClusterOf(lease.Name), Decode(lease.Name["path"]), lease.Node);
+            let path = Decode(lease.Name["path"])
+            let hasStopped = stopped.Exists(report => report.Session == lease.Session && report.Path == path)
+            select new HostedSingleton(ClusterOf(lease.Name), path, lease.Node, hasStopped);
         var regions =
             from lease in leases
             where lease.Name["shard"].Success

@@ -22,7 +22,7 @@ internal static class ClusterLines
 
     public static IEnumerable<string> Of(ClusterActors actors) =>
     [
-        .. Columns.Lines([["CLUSTER", "SINGLETON", "NODE"], .. actors.Singletons.Select(s => new[] { s.Cluster, s.Path, s.Node })]),
+        .. Columns.Lines([["CLUSTER", "SINGLETON", "NODE"], .. actors.Singletons.Select(s => new[] { s.Cluster, s.Path, NodeOf(s) })]),
         "",
         .. Columns.Lines(
         [
@@ -30,8 +30,15 @@ internal static class ClusterLines
             .. actors.Regions.Select(r => new[] { r.Cluster, r.Region, r.Node, $"{r.Shards.Count}", FirstShards(r) }),
         ]),
         $"Count: {Words.Count(actors.Singletons.Count, "singleton")}, {Words.Count(actors.Regions.Sum(r => r.Shards.Count), "shard")}",
+        .. OfStopped(actors),
     ];
+
+    public static IEnumerable<string> OfStopped(ClusterActors actors) =>
+        actors.Singletons.Where(s => s.HasStopped).Select(s => StoppedSingleton.Describe(s.Path, s.Node));
 
     public static string FirstShards(HostedShards region) =>
         string.Join(", ", region.Shards.Take(MaxShards)) + (region.Shards.Count > MaxShards ? ", ..." : "");
+
+    // A column of its own would change the lines that scripts parse.
+    private static string NodeOf(HostedSingleton singleton) => singleton.HasStopped ? $"{singleton.Node}  (stopped)" : singleton.Node;
 }

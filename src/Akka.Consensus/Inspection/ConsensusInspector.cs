@@ -46,6 +46,7 @@ public sealed class ConsensusInspector
         var downed = await source.SearchAsync(ClusterLocks.DownedPrefix, after: "").ConfigureAwait(false);
         var contention = await FindContentionAsync(source).ConfigureAwait(false);
         var clusters = await AkkaCluster.ReadAsync(source).ConfigureAwait(false);
+        var stopped = await StoppedSingleton.ReadAsync(source, clusters).ConfigureAwait(false);
         var splits = AkkaCluster.ProblemsOf(clusters).ToList();
 
         // A view may still show a downed instance as up.
@@ -56,6 +57,7 @@ public sealed class ConsensusInspector
         {
             IsHealthy = summary.IsHealthy && splits.Count == 0,
             Problems = [.. summary.Problems, .. splits],
+            StoppedSingletons = stopped,
             Downed =
             [
                 .. downed.Items.OrderByDescending(l => l.Token.Value)

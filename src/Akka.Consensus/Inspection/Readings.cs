@@ -86,11 +86,17 @@ public sealed record GroupSummary(bool IsHealthy, string Health, IReadOnlyList<s
     /// </summary>
     public IReadOnlyList<DownedMember> Downed { get; init; } = [];
 
-    /// <summary>Risks in the group's settings, with what to do. They do not affect <see cref="IsHealthy"/>.</summary>
-    /// <remarks>Empty without a quorum, when a restart for a setting would only prolong the outage.</remarks>
-    public IReadOnlyList<string> Notices => LacksQuorum ? [] : Diagnosis.NoticesOf(Status);
+    /// <summary>
+    /// Singletons that have stopped, and risks in the group's settings, with what to do. They do not affect <see cref="IsHealthy"/>.
+    /// </summary>
+    /// <remarks>Empty without a quorum, when a restart would only prolong the outage.</remarks>
+    public IReadOnlyList<string> Notices => LacksQuorum
+        ? []
+        : [.. StoppedSingletons.Select(s => StoppedSingleton.Describe(s.Path, s.Node)), .. Diagnosis.NoticesOf(Status)];
 
     internal bool LacksQuorum { get; init; }
+
+    internal IReadOnlyList<StoppedSingleton> StoppedSingletons { get; init; } = [];
 }
 
 /// <summary>A decision to down a member of an Akka cluster.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Metrics;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
@@ -210,12 +211,14 @@ public sealed class TelemetrySpec
     {
         RuntimeHelpers.RunClassConstructor(typeof(ClientInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(NodeInstruments).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(SingletonInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(TransactionInstruments).TypeHandle);
         var instruments = new List<string>();
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, _) =>
         {
-            if (instrument.Meter.Name == ConsensusTelemetry.Name)
+            // Another spec may have loaded a second copy of the library, whose meter has the same name.
+            if (instrument.Meter == ConsensusTelemetry.Meter)
                 instruments.Add(instrument.Name);
         };
         listener.Start();

@@ -16,6 +16,7 @@ internal sealed class LeaseOwner
     private readonly string? _singletonName;
     private volatile LockHandle? _lastGrant;
     private TimeSpan? _waitingSince;
+    private IActorRef? _watcher;
 
     public LeaseOwner(ExtendedActorSystem system, IActorRef actor)
     {
@@ -42,6 +43,9 @@ internal sealed class LeaseOwner
     public bool IsShard { get; }
 
     public bool IsSingletonManager => _singletonName is not null;
+
+    /// <summary>Null unless the actor is a singleton manager whose singleton exists.</summary>
+    public IActorRef? Singleton => Actor.Children().FirstOrDefault(child => child.Path.Name == _singletonName);
 
     /// <summary>Which lease Akka uses for this singleton or shard, and how often it asks; null for other actors.</summary>
     public LeaseUsageSettings? Usage { get; }
@@ -84,7 +88,11 @@ internal sealed class LeaseOwner
     public void EndWaiting(LockHandle? granted)
     {
         lock (_gate)
+        {
             (_waitingSince, _lastGrant) = (null, granted ?? _lastGrant);
+            if (granted is not null && IsSingletonManager)
+                (_watcher ??= SingletonWatcher.Start(_system, this)).Tell(new SingletonWatcher.Granted(), ActorRefs.NoSender);
+        }
     }
 
     /// <summary>Completes when the singleton or the entities have stopped.</summary>
