@@ -10,8 +10,6 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     private readonly Lock _gate = new();
     private Action<Exception>? _onLost = onLost;
     private volatile bool _isOver;
-
-    // Whether the holder has released the lease, or has acquired again since it was lost.
     private volatile bool _hasReacted;
 
     // Reports the loss again; null before the loss.
@@ -25,6 +23,9 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
 
     /// <summary>Whether the lease is certainly held. Compares the handle's deadline with the clock.</summary>
     public bool IsHeld => !_isOver && handle.State is LockState.Held or LockState.Suspended;
+
+    /// <summary>Whether the holder has released the lease, or has acquired again since it was lost.</summary>
+    public bool HasReacted => _hasReacted;
 
     /// <summary>Handles a further acquire by the holder. If it has a callback, that replaces the present one.</summary>
     /// <returns>False if the grant is over: nothing is held, and no callback will be called.</returns>

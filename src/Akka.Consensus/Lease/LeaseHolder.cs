@@ -31,11 +31,17 @@ internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, st
         lock (_gate)
         {
             _owner = caller ?? _owner;
+            var isUnreleased = _grant is { HasReacted: false };
             if (_grant?.TryTell(onLost) == true)
             {
                 _owner?.EndWaiting(_grant.Handle);
                 return Task.FromResult(true);
             }
+
+            // If its singleton has stopped before a loss, Akka's manager asks again first, and releases afterwards. A grant between those
+            // calls would be released, but the manager would still start the singleton. After a refusal, it asks again.
+            if (isUnreleased && caller is { IsSingletonManager: true })
+                return Task.FromResult(false);
 
             _owner?.BeginWaiting();
             if (_attempt is not { IsWanted: true } attempt)

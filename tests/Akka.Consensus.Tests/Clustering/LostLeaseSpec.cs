@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
+using Akka.Consensus.Clustering.Leases;
+using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -56,6 +58,23 @@ public sealed class LostLeaseSpec : ClusteredHosts
     }
 
     [Fact]
+    public async Task A_singleton_that_had_stopped_before_a_loss_should_start_again_only_with_the_lease()
+    {
+        var host = await StartAsync(akka => akka.WithSingleton<Runner>("one", Props.Create<Runner>()));
+        await (await Find<Runner>(host).Ask<IActorRef>("a", Patience)).GracefulStop(Patience);
+        await Log.FirstAsync<Info>("was terminated");
+        var manager = Assert.Single(LeaseOwners.Of(host.System()).All);
+
+        // The manager logs this between its new request and its release of the lost lease.
+        host.System().EventStream.Subscribe(new Pause(host.System(), "[Oldest -> AcquiringLease]", () => manager.WaitingSince is null),
+            typeof(Info));
+        await ForceReleaseLeasesAsync(host);
+
+        await UntilAsync(() => Local(host, ["user", "one", "one"]) is not null);
+        Assert.True(manager.IsHolding);
+    }
+
+    [Fact]
     public async Task A_hand_over_should_wait_neither_for_another_singleton_nor_for_a_retry()
     {
         var first = await StartAsync(AddTwo, NoPhaseTimeouts);
@@ -105,6 +124,20 @@ public sealed class LostLeaseSpec : ClusteredHosts
             || l.Name.EndsWith("many-a", StringComparison.Ordinal)))
         {
             await locks.ForceReleaseAsync(lease.Name, lease.Token, "test");
+        }
+    }
+
+    /// <summary>Holds up the thread that logs a text, until a condition is met.</summary>
+    private sealed class Pause(ActorSystem system, string text, Func<bool> until) : MinimalActorRef
+    {
+        public override ActorPath Path { get; } = ((ExtendedActorSystem)system).Provider.TempPath();
+
+        public override IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
+
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            if ($"{message}".Contains(text, StringComparison.Ordinal))
+                SpinWait.SpinUntil(until, Patience);
         }
     }
 }
