@@ -1,7 +1,6 @@
 using Akka.Actor;
-using Akka.Cluster.Hosting;
 using Akka.Hosting;
-using DeployedShop;
+using Manual;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -9,11 +8,11 @@ using Microsoft.Extensions.Logging;
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning).AddSimpleConsole(console =>
     (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss "));
-Manual.Samples.InDatabase(builder.Services, builder.Configuration);
+Samples.InDatabase(builder.Services, builder.Configuration);
 var app = builder.Build();
-app.Services.GetRequiredService<AkkaConfigurationBuilder>().ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .WithSingleton<Counter>("counter", Props.Create<Counter>());
+Samples.AddVisitCounter(app.Services.GetRequiredService<AkkaConfigurationBuilder>()
+    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory()));
 app.MapHealthChecks("/ready");
 app.MapGet("/live", () => "ok");
-app.MapPost("/count", (IRequiredActor<Counter> counter) => counter.ActorRef.Ask<long>(Counter.Increment, TimeSpan.FromSeconds(5)));
+app.MapPost("/count", (IRequiredActor<Samples.VisitCounter> counter) => counter.ActorRef.Ask<long>("visit", TimeSpan.FromSeconds(5)));
 await app.RunAsync();
