@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Locks.Witness;
 using Akka.Consensus.Serialization;
 using Akka.Remote;
 using Akka.Remote.Transport;
@@ -121,11 +122,13 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
         return UntilClosedAsync(system);
     }
 
-    /// <summary>Waits for the end of an ActorSystem, and for its journal to close. Windows cannot delete an open file.</summary>
+    /// <summary>Waits for the end of an ActorSystem, and for its files to close. Windows cannot delete an open file.</summary>
     public static async Task UntilClosedAsync(ActorSystem system)
     {
         await system.WhenTerminated;
         if (system.HasExtension<Journal.JournalExtension>() && system.GetExtension<Journal.JournalExtension>() is { } journal)
             await journal.Closed;
+        if (system.HasExtension<SessionRecorder>())
+            system.GetExtension<SessionRecorder>()?.WaitForWrite();
     }
 }

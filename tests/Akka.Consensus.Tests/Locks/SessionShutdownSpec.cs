@@ -29,13 +29,32 @@ public sealed class SessionShutdownSpec : TestBed
         Assert.Empty(SessionFiles);
     }
 
-    private async Task RunAsync(bool userStops)
+    // Akka.Cluster starts a CoordinatedShutdown when its actors stop. Its tasks then race with whoever deletes the folder.
+    [Fact]
+    public async Task A_shutdown_that_outlasts_an_aborted_system_should_not_write_to_the_data_directory()
+    {
+        var system = (await StartHostAsync(CreateHost())).System();
+        await ReplicatedLocks.Get(system).Get("x").AcquireAsync(Patience);
+        var recorder = SessionRecorder.Of(system);
+
+        await LocalGroup.AbortAsync(system);
+        recorder.Closed(isConfirmed: false);
+
+        Assert.Empty(SessionFiles);
+    }
+
+    private IHost CreateHost()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = ERROR, consensus.client.leave-timeout = 100ms }", HoconAddMode.Prepend)
             .WithConsensusForDevelopment(options => options.DataDirectory = Folder).WithConsensusClustering());
-        using var host = builder.Build();
+        return builder.Build();
+    }
+
+    private async Task RunAsync(bool userStops)
+    {
+        using var host = CreateHost();
         await host.StartAsync();
         var (system, user) = (host.System(), new TaskCompletionSource());
         var locks = (ReplicatedLocks)ReplicatedLocks.Get(system);

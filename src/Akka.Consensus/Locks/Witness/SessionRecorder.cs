@@ -6,6 +6,7 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Files;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Locks.Direct;
 using Akka.Consensus.Names;
 using Microsoft.Win32.SafeHandles;
@@ -48,6 +49,10 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
     /// <summary>The process has given up all its locks, and takes no more.</summary>
     public void Closed(bool isConfirmed) => Try(() =>
     {
+        // If a system terminates without CoordinatedShutdown, Akka.Cluster starts one that nobody awaits. By now the owner may be deleting
+        // the folder. The session expires, as after a crash. The guardian stops before Akka.Cluster does, and WhenTerminated after it.
+        if (system.Guardian.HasStopped())
+            return;
         if (!isConfirmed && _latest is { } open && _folder.Length > 0)
             PrivateAccess.Write(SessionFile.NewPath(_folder), open.ToLine());
         if (_locked is { } own)
@@ -63,6 +68,9 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
         HeldUntilExit.Add(handle);
         RandomAccess.Write(handle, Encoding.UTF8.GetBytes(open.ToLine()), 0);
     });
+
+    /// <summary>Waits for a write that had begun when the system was aborted.</summary>
+    public void WaitForWrite() => _gate.EnterScope().Dispose();
 
     private SessionRecorder Start()
     {
