@@ -145,8 +145,12 @@ internal sealed class PluginDatabase
         var plain = $"{Dialect.Adapt(given)};{Dialect.VoterPool}{limit}";
         var guarded = _connector.Use($"{plain};Pooling=false", _ => Dialect.GuardedConnection(plain));
         var own = guarded is not null && Accepts(guarded) ? guarded : plain;
-        if (Dialect is not SqliteDialect)
-            (_own, Pool) = (own, new PluginPool(_connector, own));
+
+        // SQLite has no limit on connections, but its pool must be cleared too, because it keeps the file open.
+        var isServer = Dialect is not SqliteDialect;
+        Pool = new PluginPool(_connector, own) { ClearsWhenIdle = isServer };
+        if (isServer)
+            _own = own;
         return own;
     }
 

@@ -20,6 +20,9 @@ internal sealed partial class PluginPool(PluginConnector connector, string? own)
     private TimeSpan? _usedAt;
     private TimeSpan? _sharedClearedAt;
 
+    /// <summary>Whether <see cref="ClearOwnIfIdle"/> does anything.</summary>
+    public bool ClearsWhenIdle { get; init; } = true;
+
     /// <summary>Whether a connection string limits its pool to one connection.</summary>
     public static bool HasOneConnection(string connectionString) => PoolOfOne().IsMatch(connectionString);
 
@@ -60,7 +63,7 @@ internal sealed partial class PluginPool(PluginConnector connector, string? own)
     {
         lock (_gate)
         {
-            if (_usedAt is not { } usedAt || JournalHold.Now - usedAt < IdleTime)
+            if (!ClearsWhenIdle || _usedAt is not { } usedAt || JournalHold.Now - usedAt < IdleTime)
                 return;
             _usedAt = null;
         }
