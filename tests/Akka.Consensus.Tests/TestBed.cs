@@ -5,6 +5,7 @@ using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -45,6 +46,7 @@ public abstract class TestBed : IAsyncLifetime
     private readonly Lazy<int> _firstPort = new(() => FreePorts.Take(5));
     private readonly ConcurrentQueue<ActorSystem> _systems = [];
     private readonly ConcurrentQueue<IHost> _hosts = [];
+    private readonly ConcurrentDictionary<string, bool> _pools = [];
 
     public string Folder => _folder.Value;
 
@@ -67,10 +69,33 @@ public abstract class TestBed : IAsyncLifetime
         if (!_folder.IsValueCreated)
             return;
 
-        // The shutdown of an aborted system continues in the background, and may write a session file to the former path.
+        await UntilNoFileIsOpenAsync();
+
+        // A statement that a plugin has already queued may still open its database. It does not find the former path.
         Directory.Move(Folder, $"{Folder}-ended");
         Directory.Delete($"{Folder}-ended", recursive: true);
     }
+
+    /// <summary>The connection string of a SQLite database in the folder. It has a pool, as in an application.</summary>
+    protected string SqliteDatabase(string name = "application")
+    {
+        var connection = $"Data Source={Folder}/{name}.db";
+        _pools[connection] = true;
+        return connection;
+    }
+
+    /// <summary>Empties the pools of <see cref="SqliteDatabase"/>, and fails if any other file in the folder stays open.</summary>
+    /// <remarks>An ActorSystem's termination does not wait for the statements of its plugins, so this does.</remarks>
+    protected Task UntilNoFileIsOpenAsync() => UntilAsync(() =>
+    {
+        foreach (var pool in _pools.Keys)
+        {
+            using var connection = new SqliteConnection(pool);
+            SqliteConnection.ClearPool(connection);
+        }
+
+        return OpenFiles.Below(Folder).Count == 0;
+    }, () => $"Windows cannot delete the open files {string.Join(", ", OpenFiles.Below(Folder))}");
 
     protected ActorSystem StartSystem(string name, Config config, Setup? setup = null)
     {

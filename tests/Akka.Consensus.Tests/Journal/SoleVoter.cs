@@ -23,7 +23,8 @@ internal sealed class SoleVoter : IAsyncDisposable
         }
         catch
         {
-            ((ExtendedActorSystem)System).Abort();
+            // The journal may be open already, and the test will delete it. If it could not be opened, the wait throws the same refusal.
+            Task.Run(() => LocalGroup.AbortAsync(System)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
             throw;
         }
     }

@@ -27,7 +27,7 @@ public sealed class SeatReadinessSpec : TestBed
     public async Task A_replica_with_a_quorum_should_not_be_ready_before_it_is_up()
     {
         var host = await StartHostAsync(TestHost.Build(builder => builder.Services.AddShop(akka => akka.WithRemoting("127.0.0.1", 0)
-            .WithClustering().WithSqlPersistence($"Data Source={Folder}/application.db", "SQLite.MS")
+            .WithClustering().WithSqlPersistence(SqliteDatabase(), "SQLite.MS")
             .AddHocon(Silent + LongTimeouts + "akka.cluster.min-nr-of-members = 2", HoconAddMode.Prepend)
             .WithConsensus(new ConsensusOptions { InDatabase = true, DataDirectory = Folder })
             .WithConsensusClustering().WithConsensusReadinessCheck())));

@@ -26,7 +26,7 @@ public sealed class SeatShellSpec : TestBed
     private readonly StatementFaults _faults = new();
     private readonly List<Replica> _replicas = [];
 
-    private string Connection => $"Data Source={Folder}/application.db";
+    private string Connection => SqliteDatabase();
 
     [Fact]
     public async Task A_process_should_not_open_the_journal_of_a_seat_that_it_has_only_reserved()

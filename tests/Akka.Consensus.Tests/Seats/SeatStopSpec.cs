@@ -23,7 +23,7 @@ public sealed class SeatStopSpec : TestBed
     private readonly List<Replica> _replicas = [];
     private readonly TaskCompletionSource<int> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private string Connection => $"Data Source={Folder}/application.db";
+    private string Connection => SqliteDatabase();
 
     [Fact]
     public async Task Process_1_should_exit_at_a_signal_while_it_waits_for_its_database()

@@ -27,7 +27,7 @@ public sealed class SqliteSeatSpec : SeatSpec
 
     protected override string Provider => "SQLite.MS";
 
-    protected override string Connection => ConnectionTo("application");
+    protected override string Connection => SqliteDatabase();
 
     [Fact]
     [Trait("Tier", "gate")]
@@ -39,7 +39,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         Execute($"VACUUM INTO '{Folder}/copy.db'");
         var token = await original.TokenAsync();
 
-        var copy = await StartAsync(Short, akka => akka.WithSqlPersistence(ConnectionTo("copy"), Provider));
+        var copy = await StartAsync(Short, akka => akka.WithSqlPersistence(SqliteDatabase("copy"), Provider));
 
         await UntilAsync(() => copy.Log.Any(line => line.Contains("s more for the seat seat-0", StringComparison.Ordinal))
             || copy.Consensus.JournalOpened.IsCompleted);
@@ -203,7 +203,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         var replica = await StartAsync("""
             journal.journal-plugin-id = akka.persistence.journal.seats, journal.snapshot-plugin-id = akka.persistence.snapshot-store.seats
             """, akka => akka
-            .WithSqlPersistence(ConnectionTo("events"), Provider)
+            .WithSqlPersistence(SqliteDatabase("events"), Provider)
             .WithSqlPersistence(Connection, Provider, pluginIdentifier: "seats", isDefaultPlugin: false));
 
         await replica.TokenAsync();
@@ -340,6 +340,18 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
+    public async Task A_stopped_replica_should_close_the_pool_that_the_application_cannot_name()
+    {
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        Assert.Equal(OperatingSystem.IsMacOS(), OpenFiles.Below(Folder).Count == 0);
+
+        await replica.DisposeAsync();
+
+        await UntilNoFileIsOpenAsync();
+    }
+
+    [Fact]
     public async Task A_table_without_the_unique_index_should_be_refused_with_the_remedy()
     {
         void Persist(AkkaConfigurationBuilder akka) => akka.WithSqlPersistence(Connection, Provider, autoInitialize: false);
@@ -388,8 +400,6 @@ public sealed class SqliteSeatSpec : SeatSpec
         var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync(persistence: persistence));
         Execute(refusal.Message[refusal.Message.IndexOf("CREATE", StringComparison.Ordinal)..]);
     }
-
-    private string ConnectionTo(string name) => $"Data Source={Folder}/{name}.db";
 
     /// <summary>Has so many messages wait for one write.</summary>
     private sealed class HangingCore(int waiting) : IRole
