@@ -50,8 +50,8 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
     public void Closed(bool isConfirmed) => Try(() =>
     {
         // If a system terminates without CoordinatedShutdown, Akka.Cluster starts one that nobody awaits. By now the owner may be deleting
-        // the folder. The session expires, as after a crash. The guardian stops before Akka.Cluster does, and WhenTerminated after it.
-        if (system.Guardian.HasStopped())
+        // the folder. The session expires, as after a crash. WhenTerminated would be too late: it may complete during the write.
+        if (system.HaveUserActorsStopped())
             return;
         if (!isConfirmed && _latest is { } open && _folder.Length > 0)
             PrivateAccess.Write(SessionFile.NewPath(_folder), open.ToLine());
