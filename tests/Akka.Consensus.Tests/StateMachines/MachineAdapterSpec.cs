@@ -52,10 +52,12 @@ public sealed class MachineAdapterSpec : TestBed
     }
 
     [Theory(DisplayName = "A time with an offset should mean what it means in the time zone that the log names")]
-    [InlineData(";Asia/Tokyo", """{"Item1":21,"Item2":"2026-01-01T21:00:00+09:00"}""")]
-    [InlineData("xx-unknown;America/New_York", """{"Item1":7,"Item2":"2026-01-01T07:00:00-05:00"}""")]
-    public void A_time_should_be_read_in_the_zone_of_the_log(string locale, string expected)
+    [InlineData("", "Asia/Tokyo", "Tokyo Standard Time", """{"Item1":21,"Item2":"2026-01-01T21:00:00+09:00"}""")]
+    [InlineData("xx-unknown", "America/New_York", "Eastern Standard Time", """{"Item1":7,"Item2":"2026-01-01T07:00:00-05:00"}""")]
+    public void A_time_should_be_read_in_the_zone_of_the_log(string culture, string zone, string zoneOnWindows, string expected)
     {
+        // Windows knows IANA's names only through ICU, which the tests do not use.
+        var locale = $"{culture};{(OperatingSystem.IsWindows() ? zoneOnWindows : zone)}";
         var machine = new MachineAdapter(new Hours(), mark: null);
 
         var answer = machine.Within(new CallContext(MachineTerms.None with { Locale = locale }),
