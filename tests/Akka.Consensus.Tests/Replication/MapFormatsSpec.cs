@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Replication;
@@ -95,7 +94,7 @@ public sealed class MapFormatsSpec : IDisposable
         string Describe(object sample) =>
             $"{serializer.Manifest(sample)} {sample.GetType().Name} {Convert.ToHexStringLower(serializer.ToBinary(sample))}";
         var now = Samples.Select(Describe).ToList();
-        var file = Path.GetFullPath(Path.Combine(Here(), "..", "..", "testdata", "map-formats.txt"));
+        var file = Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "map-formats.txt");
         if (Environment.GetEnvironmentVariable("AKKA_CONSENSUS_REWRITE_FORMATS") == "1")
             File.AppendAllLines(file, [.. now.Except(File.ReadAllLines(file))]);
 
@@ -116,6 +115,4 @@ public sealed class MapFormatsSpec : IDisposable
         Assert.Equal(Enum.GetValues<MapEvent.ContentOneofCase>().Where(c => c != default),
             Samples.OfType<MapEvent>().Select(l => l.ContentCase).Distinct().Order());
     }
-
-    private static string Here([CallerFilePath] string here = "") => here;
 }

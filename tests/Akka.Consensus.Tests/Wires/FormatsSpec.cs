@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.SinglePaxos;
@@ -55,5 +54,5 @@ public sealed class FormatsSpec
         File.Delete(file);
     }
 
-    private static string Folder([CallerFilePath] string here = "") => Path.GetFullPath(Path.Combine(here, "..", "..", "testdata"));
+    private static string Folder() => Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata");
 }
