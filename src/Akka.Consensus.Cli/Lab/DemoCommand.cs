@@ -8,11 +8,10 @@ internal static class DemoCommand
 {
     public static Command Create()
     {
-        // Fewer than three nodes do not survive the loss of one. In a shorter run, the second kill would come before the restart after the
-        // first.
+        // Fewer than three nodes do not survive the loss of one. A shorter run would spend all its time on the restarts.
         var nodes = Numbers.Option("--nodes", "How many nodes.", LocalCluster.UsualNodes, 3, 9);
         var workers = Numbers.Option("--workers", "How many workers take turns.", 8, 2, 200);
-        var seconds = Numbers.Option("--seconds", "How long they work.", 20, 12, 3600);
+        var seconds = Numbers.Option("--seconds", "How long they work, at least.", 20, 12, 3600);
         var data = new Option<string>("--data")
         {
             Description = "Keep everything in this folder [default: a temporary one, removed after a successful run]",
@@ -61,14 +60,18 @@ internal static class DemoCommand
         try
         {
             var verdict = await run.RunAsync(view, interruption.Token);
+
+            // Whole seconds, so that a run which did not have to wait reports the planned time.
+            var worked = TimeSpan.FromSeconds(Math.Max(duration.TotalSeconds, Math.Floor(run.Worked.TotalSeconds)));
             if (json)
-                Terminal.Out.Line(Json.Text(VerdictText.ToJson(verdict, duration, verdict.Right ? null : run.FilesFolder)));
+                Terminal.Out.Line(Json.Text(VerdictText.ToJson(verdict, worked, verdict.Right ? null : run.FilesFolder)));
             else
                 VerdictText.Print(Terminal.Out, verdict);
 
             return verdict.Right
                 ? ExitCodes.Success
-                : throw new CliException($"A check of the demo has failed. The workers' files are in {run.FilesFolder}.");
+                : throw new CliException(
+                    $"{run.Failure ?? "A check of the demo has failed."} The workers' files are in {run.FilesFolder}.");
         }
         catch (OperationCanceledException) when (interruption.Signal != 0)
         {

@@ -18,6 +18,12 @@ internal sealed class DemoRun(LocalCluster cluster, int workers, TimeSpan durati
     /// <summary>The folder of the workers' files.</summary>
     public string FilesFolder { get; } = Path.Combine(cluster.Folder, "shared");
 
+    /// <summary>How long the workers have worked: longer than planned, if a killed node was slow to return.</summary>
+    public TimeSpan Worked { get; private set; }
+
+    /// <inheritdoc cref="LeaderKiller.Failure"/>
+    public string? Failure { get; private set; }
+
     public async Task<Verdict> RunAsync(IDemoView view, CancellationToken stop)
     {
         cluster.Write();
@@ -50,6 +56,7 @@ internal sealed class DemoRun(LocalCluster cluster, int workers, TimeSpan durati
         var killer = new LeaderKiller(processes, connection.Locks, _board);
         await WorkAsync(connection.Locks, killer, stop);
         _board.Say("time is up: the workers have stopped, the nodes are being stopped");
+        Failure = killer.Failure;
         return killer.Kills;
     }
 
@@ -77,12 +84,11 @@ internal sealed class DemoRun(LocalCluster cluster, int workers, TimeSpan durati
         try
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            end.CancelAfter(duration);
             var work = Enumerable.Range(1, workers)
                 .Select(n => new DemoWorker($"worker-{n}", locks, files, _board))
                 .Select(worker => Task.Run(() => worker.RunAsync(end.Token), CancellationToken.None));
             _board.Say($"{workers} workers take turns on {LockNames.Length} locks");
-            await Task.WhenAll([.. work, KillLeadersAsync(killer, clock, end.Token)]);
+            await Task.WhenAll([.. work, KillLeadersAsync(killer, clock, end)]);
             stop.ThrowIfCancellationRequested();
         }
         finally
@@ -92,22 +98,20 @@ internal sealed class DemoRun(LocalCluster cluster, int workers, TimeSpan durati
         }
     }
 
-    private async Task KillLeadersAsync(LeaderKiller killer, Stopwatch clock, CancellationToken end)
+    /// <summary>Ends the work a third of the planned time after the last kill, or later, when its node is back.</summary>
+    private async Task KillLeadersAsync(LeaderKiller killer, Stopwatch clock, CancellationTokenSource end)
     {
+        var interval = duration / (Kills + 1);
         try
         {
-            for (var kill = 1; kill <= Kills; kill++)
-            {
-                var due = duration * kill / (Kills + 1);
-                if (due > clock.Elapsed)
-                    await Task.Delay(due - clock.Elapsed, end);
-
-                await killer.KillAsync(end);
-            }
+            await Task.Delay(interval, end.Token);
+            for (var kill = 0; kill < Kills; kill++)
+                await Task.WhenAll(killer.KillAsync(end.Token), Task.Delay(interval, end.Token));
         }
-        catch (OperationCanceledException)
+        finally
         {
-            // The time was up first. If a kill is missing, the figures show it.
+            Worked = clock.Elapsed;
+            await end.CancelAsync();
         }
     }
 
@@ -117,7 +121,9 @@ internal sealed class DemoRun(LocalCluster cluster, int workers, TimeSpan durati
         foreach (var name in LockNames)
             judge.Read(File.ReadLines(PathOf(name)));
 
-        return judge.Decide(new DemoPlan(duration, workers, Kills, kills, GapLimit));
+        // Two of three nodes grant locks as well as three, so the workers' files do not show a missing node.
+        var verdict = judge.Decide(new DemoPlan(Worked, workers, Kills, kills, GapLimit));
+        return Failure is null ? verdict : new Verdict([.. verdict.Figures, new Figure("nodes that did not return", 1, "0", Right: false)]);
     }
 
     private string PathOf(string name) => Path.Combine(FilesFolder, name + ".txt");

@@ -50,7 +50,7 @@ internal sealed class Clerks(TransferPlan plan, LocalCluster cluster, BankClient
 
     private async Task WorkAsync(Task killed, CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested && (_number < plan.Transfers || !killed.IsCompleted))
+        while (!stop.IsCancellationRequested && !killed.IsFaulted && (_number < plan.Transfers || !killed.IsCompleted))
         {
             await OrderAsync();
             await Task.Delay(Pause, CancellationToken.None);

@@ -1,7 +1,8 @@
 namespace Akka.Consensus.Cli.Lab.Demo.Transfer;
 
 /// <summary>Kills nodes while they coordinate transfers, or take part in those of others, and restarts them a little later.</summary>
-internal sealed class NodeKiller(NodeProcesses processes, LocalCluster cluster, Clerks clerks, BankClient banks, Action<string> say)
+internal sealed class NodeKiller(NodeProcesses processes, LocalCluster cluster, IReplicatedLocks locks, Clerks clerks, BankClient banks,
+    Action<string> say)
 {
     private static readonly TimeSpan Between = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Down = TimeSpan.FromSeconds(4);
@@ -14,6 +15,7 @@ internal sealed class NodeKiller(NodeProcesses processes, LocalCluster cluster, 
     public int Participants { get; private set; }
 
     /// <summary>Kills this number of coordinators and of participants, alternately.</summary>
+    /// <exception cref="CliException">A killed node has not returned.</exception>
     public async Task RunAsync(int kills, CancellationToken stop)
     {
         for (var kill = 0; kill < kills; kill++)
@@ -47,10 +49,8 @@ internal sealed class NodeKiller(NodeProcesses processes, LocalCluster cluster, 
         clerks.IsDown(node);
         say($"{node.Id} killed with SIGKILL, {doing}");
         await Task.Delay(Down, stop);
-        processes.Start(node);
-        await banks.WaitForAsync(node, stop);
+        await Comeback.WaitAsync(processes.Start(node), locks, over => banks.WaitForAsync(node, over), say, stop);
         clerks.IsUp(node);
-        say($"{node.Id} is back");
         await Task.Delay(Between, stop);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class TransferRun(LocalCluster cluster, TransferPlan plan, Actio
         var banks = new BankClient(connection.System);
         await WaitForAllAsync(connection, banks, stop);
         var clerks = new Clerks(plan, cluster, banks);
-        var killer = new NodeKiller(processes, cluster, clerks, banks, say);
+        var killer = new NodeKiller(processes, cluster, connection.Locks, clerks, banks, say);
         var watch = new DoubtWatch(connection.System, cluster.Nodes.Count);
         var clock = Stopwatch.StartNew();
         await MoveMoneyAsync(clerks, killer, watch, stop);
