@@ -85,8 +85,9 @@ public sealed class ClusterCommandsSpec : ClusteredHosts
     {
         var voter = await StartAsync();
         await UntilUpAsync(voter);
+        var itself = Seed(NextAddress);
         await StartAsync(akka => akka.AddHocon($"""
-            akka.cluster.seed-nodes = ["akka.tcp://shop@127.0.0.1:{NextPort - 1}"]
+            {itself}
             akka.consensus.client.contact-points = ["{FirstAddress}"]
             """, HoconAddMode.Prepend));
         var inspector = new ConsensusInspector(ReplicatedLocks.Get(voter.System()));
