@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Plugin;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;
@@ -36,6 +37,14 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
         Assert.Empty(Widenings(next));
 
         static List<string> Widenings(Replica replica) => [.. replica.Log.SelectMany(line => line.Split("Widen the column: ").Skip(1))];
+    }
+
+    [Fact]
+    public void A_missing_database_should_be_recognized()
+    {
+        using var plugins = SeatStartSpec.PluginsOf(PluginVoterSpec.Plugins(Provider, $"{Connection};Database=missing"));
+
+        Assert.True(DatabaseErrors.IsMissingDatabase(Assert.Throws<IOException>(plugins.Prepare)));
     }
 
     [Fact]

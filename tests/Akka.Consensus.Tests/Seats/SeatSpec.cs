@@ -4,6 +4,7 @@ using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Postgres;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
@@ -24,6 +25,20 @@ public abstract class SeatSpec : TestBed
     protected abstract string Connection { get; }
 
     protected virtual bool CreatesTables => true;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_first_start_should_notice_whether_the_database_was_empty(bool isEmpty)
+    {
+        if (!isEmpty)
+            Execute("CREATE TABLE dishes (id INTEGER)");
+        using var plugins = SeatStartSpec.PluginsOf(PluginVoterSpec.Plugins(Provider, Connection));
+
+        plugins.Prepare();
+
+        Assert.Equal(isEmpty && CreatesTables, plugins.FoundEmptyDatabase);
+    }
 
     [Fact]
     public async Task Replicas_should_keep_one_group_when_they_start_together_roll_and_scale_to_zero()
