@@ -29,7 +29,7 @@ public static class ConsensusHostingExtensions
     /// </remarks>
     public static IServiceCollection AddReplicatedLocks(this IServiceCollection services)
     {
-        services.AddHostedService<TlsTransport>().AddHostedService<UnclaimedSeat>();
+        services.AddHostedService<TlsTransport>().AddHostedService<SeatLifetime>();
         services.TryAddSingleton(provider => ReplicatedLocks.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ConsensusRegister.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ReplicatedStateMachines.Get(SystemOf(provider)));

@@ -3,13 +3,13 @@ using Akka.Configuration.Hocon;
 
 namespace Akka.Consensus.Hosting;
 
-/// <summary>Settings whose values are computed when the first of them is read. Merging configurations does not read them.</summary>
+/// <summary>Settings whose values are computed when they are read. Merging configurations does not read them.</summary>
 internal static class DeferredConfig
 {
-    /// <param name="values">Has the values. One that it lacks is empty.</param>
+    /// <param name="values">Returns the values, on each read. One that it lacks is empty.</param>
     /// <param name="texts">The paths of strings and switches.</param>
     /// <param name="lists">The paths of lists.</param>
-    public static Config Of(Lazy<Config> values, IReadOnlyList<string> texts, IReadOnlyList<string> lists)
+    public static Config Of(Func<Config> values, IReadOnlyList<string> texts, IReadOnlyList<string> lists)
     {
         var deferred = texts.Concat(lists).Aggregate(new Hocon(""), (hocon, path) => hocon.Add(path, "")).ToConfig();
         foreach (var path in texts.Concat(lists))
@@ -17,14 +17,14 @@ internal static class DeferredConfig
         return deferred;
     }
 
-    private sealed class Element(Lazy<Config> values, string path, bool isList) : IHoconElement
+    private sealed class Element(Func<Config> values, string path, bool isList) : IHoconElement
     {
         public bool IsString() => !isList;
 
-        public string GetString() => values.Value.GetString(path, "");
+        public string GetString() => values().GetString(path, "");
 
         public bool IsArray() => isList;
 
-        public IList<HoconValue> GetArray() => values.Value.GetValue(path)?.GetArray() ?? [];
+        public IList<HoconValue> GetArray() => values().GetValue(path)?.GetArray() ?? [];
     }
 }

@@ -7,6 +7,7 @@ using Akka.Consensus.Journal;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Hosting;
 
@@ -31,8 +32,16 @@ internal sealed class DeferredSeat : Setup
 
     private static readonly string[] Texts = [FirstRead, NodeIdKey, "akka.consensus.name", "akka.consensus.data-dir"];
 
+    private readonly Lock _gate = new();
+    private Config? _values;
     private volatile Action? _withdraw;
     private string? _omission;
+
+    /// <summary>Null without <see cref="SeatLifetime"/>.</summary>
+    public IHostApplicationLifetime? Host { get; set; }
+
+    // The host may have handled a signal while an earlier service started, before the choice could notice it.
+    private bool IsHostStopping => Host?.ApplicationStopping.IsCancellationRequested == true;
 
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="setup">The set-up, with the builder's present configuration.</param>
@@ -41,17 +50,26 @@ internal sealed class DeferredSeat : Setup
     public static DeferredSeat AddTo(AkkaConfigurationBuilder builder, SeatSetup setup, ActorSystemSetup plugins, string? program)
     {
         var (seat, present, isBuild) = (new DeferredSeat(), builder.Configuration.Value, program == OpenApiGenerator);
-        var values = new Lazy<Config>(() =>
-            seat.Choose(setup, plugins, isBuild).WithFallback(present).WithFallback(ConfigurationFactory.Default()));
-        builder.AddHocon(DeferredConfig.Of(values, isBuild ? [.. Texts, InDatabaseKey] : Texts, ["akka.cluster.roles"]),
+        builder.AddHocon(DeferredConfig.Of(Values, isBuild ? [.. Texts, InDatabaseKey] : Texts, ["akka.cluster.roles"]),
             HoconAddMode.Prepend);
-        builder.AddHocon(SeatSetup.ExclusivePort(present), HoconAddMode.Prepend);
 
         // The application may be running while it is built.
         if (isBuild)
             builder.AddHocon("akka.remote.dot-netty.tcp { port = 0, public-port = 0 }", HoconAddMode.Prepend);
+        else
+            builder.AddHocon(SeatSetup.ExclusivePort(present), HoconAddMode.Prepend);
         builder.AddSetup(seat);
         return seat;
+
+        // A Lazy would keep a failure, but the application may ask for its ActorSystem again.
+        Config Values()
+        {
+            lock (seat._gate)
+            {
+                return seat._values ??=
+                    seat.Choose(setup, plugins, isBuild).WithFallback(present).WithFallback(ConfigurationFactory.Default());
+            }
+        }
     }
 
     public static IEnumerable<DeferredSeat> Of(AkkaConfigurationBuilder? builder) => builder?.Setups.OfType<DeferredSeat>() ?? [];
@@ -84,7 +102,7 @@ internal sealed class DeferredSeat : Setup
     {
         try
         {
-            var chosen = setup.Identify(plugins, waitsForDatabase: !isBuild);
+            var chosen = setup.Identify(plugins, waitsForDatabase: () => !isBuild && !IsHostStopping);
             _withdraw = ChosenSeat.WithdrawalOf(new NodeId(chosen.GetString(NodeIdKey)));
             return chosen;
         }

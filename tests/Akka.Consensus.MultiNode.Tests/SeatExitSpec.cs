@@ -23,10 +23,13 @@ public sealed class SeatExitSpec
         folder.Delete(recursive: true);
     }
 
-    [Fact]
-    public async Task A_host_that_is_stopped_while_it_waits_for_its_database_should_not_crash()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_host_that_is_stopped_while_it_waits_for_its_database_should_not_crash(bool startsConcurrently)
     {
-        await using var process = Start(Path.Combine(Path.GetTempPath(), $"missing-{Guid.NewGuid():N}"), SeatedHost.End.Exit);
+        var missing = Path.Combine(Path.GetTempPath(), $"missing-{Guid.NewGuid():N}");
+        await using var process = Start(missing, SeatedHost.End.Exit, startsConcurrently);
         await process.SaidAsync("no seat yet");
 
         process.Signal("TERM");
@@ -35,6 +38,6 @@ public sealed class SeatExitSpec
         Assert.DoesNotContain(process.Lines, line => line.StartsWith("Unhandled exception", StringComparison.Ordinal));
     }
 
-    private static LoggedProcess Start(string folder, SeatedHost.End end) =>
-        LoggedProcess.Start("dotnet", typeof(SeatedHost).Assembly.Location, SeatedHost.Command, folder, $"{end}");
+    private static LoggedProcess Start(string folder, SeatedHost.End end, bool startsConcurrently = false) =>
+        LoggedProcess.Start("dotnet", typeof(SeatedHost).Assembly.Location, SeatedHost.Command, folder, $"{end}", $"{startsConcurrently}");
 }

@@ -30,9 +30,9 @@ public static class Program
             return 0;
         }
 
-        if (arguments is [SeatedHost.Command, var folder, var end])
+        if (arguments is [SeatedHost.Command, var folder, var end, var startsConcurrently])
         {
-            await SeatedHost.RunAsync(folder, Enum.Parse<SeatedHost.End>(end));
+            await SeatedHost.RunAsync(folder, Enum.Parse<SeatedHost.End>(end), bool.Parse(startsConcurrently));
             return 0;
         }
 

@@ -24,7 +24,7 @@ internal static class SeatedHost
         UnhandledException,
     }
 
-    public static async Task RunAsync(string folder, End end)
+    public static async Task RunAsync(string folder, End end, bool startsConcurrently)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddReplicatedLocks().AddAkka("shop", akka => akka
@@ -38,6 +38,10 @@ internal static class SeatedHost
                 TakeoverWait = TimeSpan.FromHours(1),
                 DataDirectory = Path.Combine(folder, Guid.NewGuid().ToString("N")),
             }));
+
+        // The host then throws all failures together, with that of a service which the stop has cancelled.
+        if (startsConcurrently)
+            builder.Services.Configure<HostOptions>(options => options.ServicesStartConcurrently = true).AddHostedService<Cancellable>();
         var host = builder.Build();
         await host.StartAsync();
         var locks = host.Services.GetRequiredService<IReplicatedLocks>();
@@ -58,5 +62,12 @@ internal static class SeatedHost
             await (await locks.Get("a").AcquireAsync(Patience)).DisposeAsync();
             await Console.Out.WriteLineAsync(report);
         }
+    }
+
+    private sealed class Cancellable : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

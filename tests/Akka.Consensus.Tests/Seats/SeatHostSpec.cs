@@ -148,6 +148,7 @@ public sealed class SeatHostSpec : TestBed
     [Theory]
     [InlineData("", "off")]
     [InlineData($"{Reuse} = on", "on")]
+    [InlineData($"{Reuse} = off-for-windows", "off-for-windows")]
     public async Task Identify_should_refuse_to_share_the_port_unless_the_application_asks_for_that(string setting, string value)
     {
         CreateDatabase();
@@ -157,6 +158,40 @@ public sealed class SeatHostSpec : TestBed
 
         ChosenSeat.Claim(new(config.GetString("akka.consensus.node-id"))).Release();
         Assert.Equal(value, config.GetString(Reuse));
+    }
+
+    [Fact]
+    public async Task A_host_that_is_stopped_before_the_choice_should_not_wait_for_its_database()
+    {
+        var host = Create(services: all => all.AddHostedService(provider =>
+            new Step(provider.GetRequiredService<IHostApplicationLifetime>().StopApplication)));
+
+        await Assert.ThrowsAsync<JournalException>(() => Task.Run(() => host.StartAsync()).WaitAsync(Patience));
+
+        // Not after a failure, because it would wait for the choice.
+        host.Dispose();
+    }
+
+    [Fact]
+    public async Task A_choice_that_has_failed_should_be_repeated_when_the_application_asks_again()
+    {
+        CreateDatabase();
+        var ofFormerNode = Path.Combine(Folder, HighWaterMark.FileName);
+        await File.WriteAllTextAsync(ofFormerNode, "");
+        var host = Create(data: Folder);
+        await Assert.ThrowsAsync<JournalException>(() => Task.Run(host.System));
+
+        File.Delete(ofFormerNode);
+
+        Assert.True(await TokenAsync(await StartAsync(host)) > 0);
+    }
+
+    [Fact]
+    public void The_OpenAPI_generator_should_keep_Akkas_default_for_a_port_that_is_set_later()
+    {
+        using var host = Create(akka => akka.WithRemoting("127.0.0.1", FirstPort), program: Generator);
+
+        Assert.False(host.Services.GetRequiredService<AkkaConfigurationBuilder>().Configuration.Value.HasPath(Reuse));
     }
 
     [Fact]
@@ -213,7 +248,7 @@ public sealed class SeatHostSpec : TestBed
 
     /// <summary>No test can wait for the takeover, and a new data directory has no proof, so each seat must have been released.</summary>
     private IHost Create(Action<AkkaConfigurationBuilder>? further = null, Action<IServiceCollection>? services = null,
-        string? program = null, int port = 0) => TestHost.Build(builder =>
+        string? program = null, int port = 0, string? data = null) => TestHost.Build(builder =>
     {
         services?.Invoke(builder.Services);
         builder.Services.AddShop(akka =>
@@ -221,7 +256,7 @@ public sealed class SeatHostSpec : TestBed
             akka.WithRemoting("127.0.0.1", port).WithClustering(new ClusterOptions { Roles = ["back"] })
                 .WithSqlPersistence(Connection, Provider)
                 .AddHocon($"{Silent}{AbruptEnd}{Times}", HoconAddMode.Prepend);
-            var folder = Path.Combine(Folder, Guid.NewGuid().ToString("N"));
+            var folder = data ?? Path.Combine(Folder, Guid.NewGuid().ToString("N"));
             akka.WithConsensus(new ConsensusOptions { InDatabase = true, DataDirectory = folder, TakeoverWait = TimeSpan.FromHours(1) },
                 program);
             further?.Invoke(akka);

@@ -20,7 +20,6 @@ namespace Akka.Consensus.Actors.Seats;
 internal sealed class SeatSetup(Config config) : NodeSetup(config)
 {
     private const string ReuseKey = "akka.remote.dot-netty.tcp.tcp-reuse-addr";
-    private const string AkkasReuse = "off-for-windows";
 
     /// <summary>A simulation may read these settings, but chooses no seat. Its nodes keep their fixed ids.</summary>
     public override bool ManagesMembers => Settings.Name.Length > 0;
@@ -50,14 +49,13 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
     /// With Akka's default, Linux lets a second process listen on the node's port, and the cluster then quarantines the first. No lock of
     /// a data directory stops that process. A restart gets its port in either case.
     /// </summary>
-    /// <returns>Empty if the application has chosen another value than the default.</returns>
-    public static Config ExclusivePort(Config present) =>
-        present.GetString(ReuseKey, AkkasReuse) == AkkasReuse ? $"{ReuseKey} = off" : Config.Empty;
+    /// <returns>Empty if the application has chosen a value.</returns>
+    public static Config ExclusivePort(Config present) => present.HasPath(ReuseKey) ? Config.Empty : $"{ReuseKey} = off";
 
-    public override Config Identify(ActorSystemSetup setup) => Identify(setup, waitsForDatabase: true).WithFallback(ExclusivePort(Config));
+    public override Config Identify(ActorSystemSetup setup) => Identify(setup, waitsForDatabase: null).WithFallback(ExclusivePort(Config));
 
     /// <inheritdoc cref="SeatStart.Choose" path="/exception"/>
-    public Config Identify(ActorSystemSetup setup, bool waitsForDatabase)
+    public Config Identify(ActorSystemSetup setup, Func<bool>? waitsForDatabase)
     {
         var seat = SeatStart.Choose(Settings, Config, setup, waitsForDatabase: waitsForDatabase);
         return NodeRoles.Of(seat.WithFallback(Config), joins: true).WithFallback(seat);

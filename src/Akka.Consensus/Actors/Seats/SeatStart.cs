@@ -8,7 +8,7 @@ using Akka.Consensus.Journal.Plugin;
 namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>Chooses this process's seat before its ActorSystem exists, because the node's id is one of its cluster roles.</summary>
-internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, StartGuard guard, bool waitsForDatabase)
+internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, StartGuard guard, Func<bool>? waitsForDatabase)
 {
     private const string CreationOrder = "No hosted service starts while this process waits. If the application creates its database, "
         + "it must do that before the host starts, between Build() and Run().";
@@ -27,13 +27,13 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
     /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
     /// <param name="guard">Null except in specs.</param>
-    /// <param name="waitsForDatabase">False to fail if the first attempt to use the database does.</param>
+    /// <param name="waitsForDatabase">Whether to try again if the database cannot be used; null for yes.</param>
     /// <returns>The node's name, id and data directory.</returns>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
     /// <exception cref="JournalException">The database cannot be reached, or could lose a vote.</exception>
     /// <exception cref="OperationCanceledException">The process was told to stop.</exception>
     public static Config Choose(ConsensusSettings settings, Config config, ActorSystemSetup setup, StartGuard? guard = null,
-        bool waitsForDatabase = true)
+        Func<bool>? waitsForDatabase = null)
     {
         if (ChosenSeat.IsOffered(settings.NodeId))
             return Config.Empty;
@@ -62,8 +62,12 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
         {
             while (PrepareUnlessStopped() is { } problem)
             {
-                if (!waitsForDatabase)
+                if (waitsForDatabase?.Invoke() == false)
+                {
+                    guard.ThrowIfStopping();
                     throw new JournalException(problem);
+                }
+
                 Report(problem, isFailure: true);
                 Thread.Sleep(RetryInterval);
             }
@@ -101,7 +105,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     private int WaitAny(Task[] tasks, TimeSpan limit)
     {
         var ended = Task.WaitAny([.. tasks, guard.Stopped], limit);
-        return guard.Stopped.IsCompleted ? throw guard.Cancellation : ended;
+        return guard.Stopped.IsCompleted ? throw StartGuard.Cancellation() : ended;
     }
 
     private string? TryPrepare()

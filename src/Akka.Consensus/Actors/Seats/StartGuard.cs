@@ -30,12 +30,11 @@ internal sealed class StartGuard : IDisposable
     /// <summary>Completes if the process still runs after a signal and the release, because the application handles that signal.</summary>
     public Task Stopped => _stopped.Task;
 
-    /// <summary>What the start throws once it is <see cref="Stopped"/>.</summary>
-    public OperationCanceledException Cancellation { get; } =
-        new("This process was told to stop while it started, so it does not keep a seat.");
-
     /// <summary>Linux drops a signal that process 1 of a container does not handle, so that process has to exit by itself.</summary>
     public static StartGuard ForThisProcess() => new(Environment.ProcessId == 1 ? Environment.Exit : null);
+
+    public static OperationCanceledException Cancellation() =>
+        new("This process was told to stop while it started, so it does not keep a seat.");
 
     /// <summary>Begins the choice of a seat, unless the process is stopping.</summary>
     /// <exception cref="OperationCanceledException">The process is stopping.</exception>
@@ -48,6 +47,9 @@ internal sealed class StartGuard : IDisposable
         _isHandedOver = true;
         return TakeKeeper()!;
     });
+
+    /// <inheritdoc cref="Begin" path="/exception"/>
+    public void ThrowIfStopping() => UnlessStopping(() => Done.Instance);
 
     public void OnSignal(PosixSignalContext signal)
     {
@@ -65,7 +67,11 @@ internal sealed class StartGuard : IDisposable
         AppDomain.CurrentDomain.ProcessExit -= OnExit;
     }
 
-    private KeeperThread UnlessStopping(Func<KeeperThread> act)
+    // A host that starts its services concurrently throws their failures together.
+    private static bool IsCancellation(object failure) =>
+        failure is OperationCanceledException || (failure is AggregateException several && several.InnerExceptions.All(IsCancellation));
+
+    private T UnlessStopping<T>(Func<T> act)
     {
         lock (_gate)
         {
@@ -75,7 +81,7 @@ internal sealed class StartGuard : IDisposable
 
         // An earlier exception could end the process before the release, and as a crash.
         Stopped.Wait();
-        throw Cancellation;
+        throw Cancellation();
     }
 
     private bool TryStop(bool isHandled)
@@ -104,7 +110,7 @@ internal sealed class StartGuard : IDisposable
         // A host throws the cancellation out of Main. The application may catch it, but otherwise an ordinary stop would end as a crash.
         AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
         {
-            if ((crash.ExceptionObject as Exception)?.GetBaseException() == Cancellation)
+            if (IsCancellation(crash.ExceptionObject))
                 Environment.Exit(exitCode);
         };
         _stopped.TrySetResult();
