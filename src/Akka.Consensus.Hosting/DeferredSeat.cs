@@ -19,7 +19,7 @@ namespace Akka.Consensus.Hosting;
 /// Akka.Hosting has no step between the configuration and the creation, so the settings that depend on the seat are computed when they
 /// are first read. An application that reads one of them earlier gets the right value, and its seat is chosen at that time.
 /// </remarks>
-internal sealed class DeferredSeat : Setup
+internal sealed class DeferredSeat(AkkaConfigurationBuilder builder, bool isBuild) : Setup
 {
     // Microsoft.Extensions.ApiDescription.Server starts the host in this program during a build, to write its OpenAPI document.
     private const string OpenApiGenerator = "GetDocument.Insider";
@@ -30,18 +30,19 @@ internal sealed class DeferredSeat : Setup
     // Akka reads this first, so a failed choice leaves no port open and no thread running. The value stays as it is.
     private const string FirstRead = "akka.version";
 
+    // The application may be running while it is built.
+    private const string FreePort = "akka.remote.dot-netty.tcp { port = 0, public-port = 0 }";
+
     private static readonly string[] Texts = [FirstRead, NodeIdKey, "akka.consensus.name", "akka.consensus.data-dir"];
 
     private readonly Lock _gate = new();
     private Config? _values;
     private volatile Action? _withdraw;
+    private IHostApplicationLifetime? _host;
     private string? _omission;
 
-    /// <summary>Null without <see cref="SeatLifetime"/>.</summary>
-    public IHostApplicationLifetime? Host { get; set; }
-
     // The host may have handled a signal while an earlier service started, before the choice could notice it.
-    private bool IsHostStopping => Host?.ApplicationStopping.IsCancellationRequested == true;
+    private bool IsHostStopping => _host?.ApplicationStopping.IsCancellationRequested == true;
 
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="setup">The set-up, with the builder's present configuration.</param>
@@ -49,15 +50,11 @@ internal sealed class DeferredSeat : Setup
     /// <param name="program">The name of the entry assembly.</param>
     public static DeferredSeat AddTo(AkkaConfigurationBuilder builder, SeatSetup setup, ActorSystemSetup plugins, string? program)
     {
-        var (seat, present, isBuild) = (new DeferredSeat(), builder.Configuration.Value, program == OpenApiGenerator);
+        var (present, isBuild) = (builder.Configuration.Value, program == OpenApiGenerator);
+        var seat = new DeferredSeat(builder, isBuild);
         builder.AddHocon(DeferredConfig.Of(Values, isBuild ? [.. Texts, InDatabaseKey] : Texts, ["akka.cluster.roles"]),
             HoconAddMode.Prepend);
-
-        // The application may be running while it is built.
-        if (isBuild)
-            builder.AddHocon("akka.remote.dot-netty.tcp { port = 0, public-port = 0 }", HoconAddMode.Prepend);
-        else
-            builder.AddHocon(SeatSetup.ExclusivePort(present), HoconAddMode.Prepend);
+        builder.AddHocon(isBuild ? FreePort : SeatSetup.ExclusivePort(present), HoconAddMode.Prepend);
         builder.AddSetup(seat);
         return seat;
 
@@ -65,14 +62,21 @@ internal sealed class DeferredSeat : Setup
         Config Values()
         {
             lock (seat._gate)
-            {
-                return seat._values ??=
-                    seat.Choose(setup, plugins, isBuild).WithFallback(present).WithFallback(ConfigurationFactory.Default());
-            }
+                return seat._values ??= seat.Choose(setup, plugins).WithFallback(present).WithFallback(ConfigurationFactory.Default());
         }
     }
 
     public static IEnumerable<DeferredSeat> Of(AkkaConfigurationBuilder? builder) => builder?.Setups.OfType<DeferredSeat>() ?? [];
+
+    /// <summary>The configuration is complete, and the host is about to start its services.</summary>
+    public void Attach(IHostApplicationLifetime? host)
+    {
+        _host = host;
+
+        // WithRemoting may have followed WithConsensus.
+        if (isBuild)
+            builder.AddHocon(FreePort, HoconAddMode.Prepend);
+    }
 
     /// <summary>Releases the seat, if it was chosen and no ActorSystem has claimed it.</summary>
     public void Withdraw() => _withdraw?.Invoke();
@@ -98,7 +102,7 @@ internal sealed class DeferredSeat : Setup
         && DependencyResolver.For(system).Resolver.GetService<IServiceProviderIsService>()?.IsService(options) == true;
 
     /// <summary>A build takes a seat if it can, because a hosted service may need a lock to start. But it does not wait.</summary>
-    private Config Choose(SeatSetup setup, ActorSystemSetup plugins, bool isBuild)
+    private Config Choose(SeatSetup setup, ActorSystemSetup plugins)
     {
         try
         {

@@ -15,7 +15,7 @@ internal sealed class SeatLifetime : IHostedService, IDisposable
     public SeatLifetime(AkkaConfigurationBuilder? builder = null, IHostApplicationLifetime? host = null)
     {
         _seats = [.. DeferredSeat.Of(builder)];
-        _seats.ForEach(seat => seat.Host = host);
+        _seats.ForEach(seat => seat.Attach(host));
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -187,20 +187,13 @@ public sealed class SeatHostSpec : TestBed
     }
 
     [Fact]
-    public void The_OpenAPI_generator_should_keep_Akkas_default_for_a_port_that_is_set_later()
-    {
-        using var host = Create(akka => akka.WithRemoting("127.0.0.1", FirstPort), program: Generator);
-
-        Assert.False(host.Services.GetRequiredService<AkkaConfigurationBuilder>().Configuration.Value.HasPath(Reuse));
-    }
-
-    [Fact]
     public async Task The_OpenAPI_generator_should_start_without_a_database_and_beside_the_running_application()
     {
         using var application = new TcpListener(IPAddress.Loopback, FirstPort);
         application.Start();
 
-        var host = await StartAsync(Create(akka => akka.WithConsensusClustering(), program: Generator, port: FirstPort));
+        var host = await StartAsync(
+            Create(akka => akka.WithConsensusClustering().WithRemoting("127.0.0.1", FirstPort), program: Generator));
 
         Assert.False(Consensus.Get(host.System()).IsVoter);
         Assert.Equal(["back"], Cluster.Cluster.Get(host.System()).SelfRoles);
