@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;
 using Akka.Event;

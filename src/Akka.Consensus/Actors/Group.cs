@@ -4,6 +4,7 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Pattern;
@@ -134,11 +135,7 @@ internal sealed class Group : UntypedActor
     private void Supervise(Role role, Func<ILoggingAdapter, RoleIncarnation> begin)
     {
         var consensus = _consensus;
-        var router = _router;
-
-        // The Backlog bounds the stash. Without a capacity, Akka would merge the whole configuration for each role to find one.
-        var child = Props.Create(() => new RoleActor(role, begin, consensus, router)).WithDeploy(Deploy.Local)
-            .WithDispatcher(DispatcherOf(role)).WithStashCapacity(int.MaxValue);
+        var child = RoleActor.PropsOf(role, begin, consensus, _router, JournalExtension.Get(Context.System).Own);
 
         // With a full disk a role does not fail at its start, but when it has to vote. So it counts as recovered only after running for
         // longer than the maximum back-off.
@@ -149,13 +146,6 @@ internal sealed class Group : UntypedActor
             BackoffSupervisor.Props(options).WithDeploy(Deploy.Local).WithDispatcher("akka.consensus.dispatcher"), RolePaths.NameOf(role));
         _children.Add(Context.Watch(supervisor), () => Supervise(role, begin));
     }
-
-    private static string DispatcherOf(Role role) => role switch
-    {
-        Role.Proposer or Role.Acceptor => "akka.consensus.dispatcher",
-        Role.Coordinator or Role.CommitAcceptor => "akka.consensus.transaction-dispatcher",
-        _ => "akka.consensus.state-dispatcher",
-    };
 
     /// <summary>Starts the actor that serves clients outside the cluster.</summary>
     private void OpenGateway()

@@ -10,19 +10,17 @@ namespace Akka.Consensus.Actors;
 internal sealed record JobEnded(Func<IMessage> Result) : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {
     /// <summary>Runs a job on another thread.</summary>
-    public static void Run(Job job, Action<JobEnded> report) => OwnThreads.Jobs.Add(() =>
+    public static void Run(Job job, IActorRef role) => OwnThreads.Jobs.Add(() =>
     {
         try
         {
             var result = job.Run();
-            report(new JobEnded(() => result));
+            role.Tell(new JobEnded(() => result), ActorRefs.NoSender);
         }
         catch (Exception failure)
         {
-            report(new JobEnded(() => throw new InvalidOperationException($"a job failed: {failure.Message}", failure)));
+            role.Tell(new JobEnded(() => throw new InvalidOperationException($"a job failed: {failure.Message}", failure)),
+                ActorRefs.NoSender);
         }
     });
-
-    /// <inheritdoc cref="Run(Job, Action{JobEnded})"/>
-    public static void Run(Job job, IActorRef role) => Run(job, ended => role.Tell(ended, ActorRefs.NoSender));
 }

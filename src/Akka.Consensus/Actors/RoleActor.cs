@@ -3,6 +3,7 @@ using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Support;
@@ -17,45 +18,43 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Actors;
 
-/// <summary>The actor of one role. Passes messages to the role's core, and carries out the resulting effects in order.</summary>
-internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
+/// <summary>The actor of one role. Connects its <see cref="RoleDriver"/> to Akka's journal, messages and timers.</summary>
+internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
 {
     /// <summary>The actor's name below its supervisor.</summary>
     public const string Name = "role";
 
     private readonly IRole _core;
     private readonly RoleHooks _hooks;
+    private readonly RoleDriver _driver;
     private readonly Consensus _consensus;
     private readonly Router _router;
     private readonly RoleAddress _self;
-    private readonly Effects _effects = new();
     private readonly Backlog _backlog;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly SnapshotWriter _snapshots;
     private readonly JournalSweeper _sweeper;
-    private readonly WriteOrder<Effect> _writes;
     private readonly RoleJournal _journal;
     private readonly RoleMeter _meter;
     private readonly LogLimit _refusals = new();
-    private readonly TimeSpan _slowTickInterval;
-    private readonly List<IEvent> _postponed = [];
     private Pace _pace;
 
-    public RoleActor(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router)
+    /// <param name="role">The role.</param>
+    /// <param name="begin">Creates the core.</param>
+    /// <param name="consensus">The process's own node.</param>
+    /// <param name="router">The router of the role's node.</param>
+    /// <param name="journal">The journal of the role's node.</param>
+    public RoleActor(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router, OpenJournal journal)
     {
         (_core, _hooks) = begin(_log);
-        _consensus = consensus;
-        _router = router;
-        _self = new RoleAddress(role, consensus.Settings.NodeId.Value);
-        _backlog = new Backlog(consensus.Settings.NodeId, consensus.Settings.MaxBacklog, Context.MailboxLength);
-        (PersistenceId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
+        (_consensus, _router, _self) = (consensus, router, new RoleAddress(role, router.Node.Value));
+        (var storedId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
+        PersistenceId = journal.Prefix + storedId;
         _meter = new RoleMeter(consensus.Settings, RolePaths.NameOf(role));
-        _slowTickInterval = consensus.Settings.Limits.ElectionTimeout / 4;
-        _snapshots = new SnapshotWriter(SaveSnapshot);
+        _backlog = new Backlog(router.Node, consensus.Settings.MaxBacklog, Context.MailboxLength);
         _sweeper = new JournalSweeper(DeleteMessages);
-        _writes = new WriteOrder<Effect>(SendDeferred);
+        _driver = new RoleDriver(_self, _core, this, _backlog, _sweeper);
         var serializer = (SerializerWithStringManifest)Context.System.Serialization.FindSerializerForType(typeof(IEvent));
-        _journal = new RoleJournal(PersistenceId, JournalExtension.Get(Context.System).Store.Rows, serializer, _log);
+        _journal = new RoleJournal(storedId, journal.Store, serializer, _log);
     }
 
     public override string PersistenceId { get; }
@@ -67,24 +66,62 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         ($"{group}-{RolePaths.NameOf(role)}",
         "akka.consensus.journal", role == Role.Learner ? "akka.consensus.snapshot-store" : "akka.persistence.no-snapshot-store");
 
+    /// <remarks>The backlog bounds the stash. Without a capacity, Akka would merge the whole configuration to find one.</remarks>
+    public static Props PropsOf(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router,
+        OpenJournal journal) => Props.Create(() => new RoleActor(role, begin, consensus, router, journal))
+            .WithDeploy(Deploy.Local).WithDispatcher(DispatcherOf(role)).WithStashCapacity(int.MaxValue);
+
+    void IRoleHost.Append(IEvent change)
+    {
+        var (row, begun) = (_journal.Add(change), RoleMeter.BeginWrite());
+        PersistAsync(row, _ =>
+        {
+            _meter.Written(begun);
+            _driver.Written(LastSequenceNr, change);
+        });
+    }
+
+    void IRoleHost.Save(Snapshot snapshot) => SaveSnapshot(snapshot);
+
+    void IRoleHost.ScheduleDeletion(Action delete)
+    {
+        if (_consensus.Setup.DeleteDelay is { } delay)
+            Timers.StartSingleTimer(key: delete, new DeletionDue(delete), delay);
+        else
+            delete();
+    }
+
+    void IRoleHost.Send(RoleAddress to, IMessage message)
+    {
+        _meter.Sending(message);
+        _router.Send(_self, Self, to, message);
+    }
+
+    void IRoleHost.Tell(IOutcome outcome) => throw new InvariantException($"the {_self.Role} has no application to tell {outcome}");
+
+    void IRoleHost.Run(Job job) => JobEnded.Run(job, Self);
+
+    void IRoleHost.Remind(Reminder reminder) =>
+        Timers.StartSingleTimer(reminder.Message, new JobEnded(() => reminder.Message), reminder.Delay);
+
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (message is not Packet packet)
             return base.AroundReceive(receive, message);
 
         // The acceptor sets the stamp on its own thread. A message that was refused just before that is no forgery.
-        var identity = _consensus.Peers.Identity;
+        var identity = _router.Identity;
         var stamp = identity.Stamp;
         if (!_router.Authorizes(packet, Sender, _self))
         {
             if (identity.Refuses(packet))
                 _hooks.Refused(packet, Sender);
             else if (identity.Stamp == stamp && !_router.RefusesCopy(packet, Sender, _log) && !IsForPredecessor(packet))
-                Context.LogRefusal(packet, _refusals, _consensus.Peers.Senders);
+                Context.LogRefusal(packet, _refusals, _router.Senders);
             return true;
         }
 
-        if (!_backlog.ShouldDrop(packet, IsRecovering))
+        if (!_backlog.ShouldDrop(packet.From, packet.Message, IsRecovering))
             return base.AroundReceive(receive, message);
         _meter.Dropped();
         if (packet.Message is ClientMessage refused)
@@ -97,16 +134,13 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         switch (message)
         {
             case SnapshotOffer offer:
-                _core.Recover((IEvent)offer.Snapshot);
+                _driver.Recover((Snapshot)offer.Snapshot);
                 break;
             case RecoveryCompleted:
                 Start();
                 break;
             default:
-                var stored = _journal.Read(message, LastSequenceNr);
-                _sweeper.Recovered(LastSequenceNr, stored is ICheckpoint);
-                if (stored is not null)
-                    _core.Recover(stored);
+                _driver.Recover(LastSequenceNr, _journal.Read(message, LastSequenceNr));
                 break;
         }
     }
@@ -119,11 +153,11 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
             // Only now: the core's step may take long, and other actors must not wait behind it.
             using var scope = new InlineScope();
-            Execute();
+            _driver.Execute();
             SetTick();
             _hooks.AfterStep();
         }
-        catch (Exception impossible) when (IsFatal(impossible))
+        catch (Exception impossible) when (RoleDriver.IsFatal(impossible))
         {
             GiveUp(impossible);
         }
@@ -131,7 +165,6 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         {
             // Stop instead of restarting at once: the supervisor restarts the actor after a back-off.
             _log.Error(broken, "The {0} failed and is restarting: {1}", _self.Role, broken.Message);
-            _effects.Clear();
             Context.Stop(Self);
         }
     }
@@ -151,7 +184,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
-        if (IsFatal(reason))
+        if (RoleDriver.IsFatal(reason))
             GiveUp(reason);
         else if (_journal.AsFatalFailure(reason) is { } refusal)
             GiveUp(refusal);
@@ -184,13 +217,12 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         try
         {
             _journal.Complete(LastSequenceNr);
-            _sweeper.Start();
-            _core.Start(Clock.Now, _effects);
+            _driver.Start(Clock.Now);
             _hooks.Started();
-            Execute();
+            _driver.Execute();
             SetTick();
         }
-        catch (Exception impossible) when (IsFatal(impossible) || impossible is JournalException)
+        catch (Exception impossible) when (RoleDriver.IsFatal(impossible) || impossible is JournalException)
         {
             GiveUp(impossible);
         }
@@ -203,31 +235,29 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         {
             case Packet packet:
                 _router.Learn(packet, Sender);
-                _core.Receive(now, packet.From, packet.Message, _effects);
+                _driver.Receive(now, packet.From, packet.Message);
                 break;
             case Tick:
                 _pace = Pace.Idle;
-                PersistPostponed();
-                if (!_backlog.IsJournalBehind)
-                    _core.Tick(now, _effects);
+                _driver.Tick(now);
                 _hooks.Ticked(now);
                 break;
             case TransactionHandOver when _core is Core.AtomicCommit.ITransactionHolder holder:
                 Sender.Tell(holder.TryLeave(now));
                 break;
             case JobEnded ended:
-                _core.Receive(now, _self, ended.Result(), _effects);
+                _driver.Receive(now, _self, ended.Result());
                 break;
             case SaveSnapshotSuccess:
-                Saved(now, isDurable: true);
+                _driver.Saved(now, isDurable: true);
                 break;
             case SaveSnapshotFailure failure:
                 _log.Warning(
                     "The {0} could not store a snapshot, so the previous one stays in use: {1}", _self.Role, failure.Cause.Message);
-                Saved(now, isDurable: false);
+                _driver.Saved(now, isDurable: false);
                 break;
-            case SweepDue due:
-                _sweeper.SweepUpTo(due.UpTo);
+            case DeletionDue due:
+                due.Delete();
                 break;
             case DeleteMessagesSuccess:
                 _sweeper.Swept();
@@ -238,7 +268,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 _sweeper.Failed();
                 break;
             default:
-                if (!_hooks.Receive(now, message, Sender, _effects))
+                if (!_hooks.Receive(now, message, Sender, _driver.Effects))
                     Unhandled(message);
                 break;
         }
@@ -249,120 +279,40 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         (packet.ToNode ?? packet.To?.Node) is { } meant && NodeName.AreNamesakes(meant, _self.Node);
 
     private void Refuse(ClientMessage asked) =>
-        Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)) { Stamp = _consensus.Peers.Identity.StampForClients }.Local()
+        Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)) { Stamp = _router.Identity.StampForClients }.Local()
             .For(RoleAddress.Client(asked.Client)));
 
     /// <summary>An idle role gets no ticks, so an idle node uses almost no CPU.</summary>
     private void SetTick()
     {
-        var pace = _postponed.Count > 0 ? Pace.Busy : _core.Pace;
+        var pace = _driver.Pace;
         if (pace <= _pace)
             return;
         _pace = pace;
-        var delay = pace == Pace.Slow ? Beat.Until(_slowTickInterval) : _consensus.Settings.HeartbeatInterval;
+        var delay = pace == Pace.Slow ? Beat.Until(_consensus.Settings.Limits.ElectionTimeout / 4) : _consensus.Settings.HeartbeatInterval;
         Timers.StartSingleTimer(Tick.Instance, Tick.Instance, delay);
     }
 
-    private void Execute()
+    private static string DispatcherOf(Role role) => role switch
     {
-        foreach (var effect in _effects.Items)
-            Execute(effect);
-        _effects.Clear();
-    }
-
-    private void Execute(Effect effect)
-    {
-        switch (effect.Kind)
-        {
-            case EffectKind.Persist when effect.Event is ICleanup:
-                _postponed.Add(effect.Event);
-                break;
-            case EffectKind.Persist:
-                PersistPostponed();
-                Persist(effect.Event!);
-                break;
-            case EffectKind.Save:
-                _snapshots.Save(effect.Snapshot!);
-                break;
-            case EffectKind.Offload:
-                JobEnded.Run((Job)effect.Message!, Self);
-                break;
-            case EffectKind.Remind when effect.Message is Reminder reminder:
-                Timers.StartSingleTimer(reminder.Message, new JobEnded(() => reminder.Message), reminder.Delay);
-                break;
-            case EffectKind.Send:
-                Send(effect);
-                break;
-            case EffectKind.SendWhenDurable:
-                PersistPostponed();
-                if (_backlog.TryDefer(effect.Message!))
-                    _writes.Run(effect);
-                break;
-            default:
-                throw new InvariantException($"the {_self.Role} has no application, so it cannot {effect.Kind}");
-        }
-    }
-
-    private void PersistPostponed()
-    {
-        foreach (var cleanup in _postponed)
-            Persist(cleanup);
-        _postponed.Clear();
-    }
-
-    private void Persist(IEvent change)
-    {
-        var row = _journal.Add(change, out var durable);
-
-        // This writes a file too, and an actor that runs inline must not wait for the disk.
-        row.OnDurable = durable;
-        var begun = RoleMeter.BeginWrite();
-        _backlog.Defer();
-        _writes.Begin();
-        PersistAsync(row, _ =>
-        {
-            _backlog.Done();
-            _meter.Written(begun);
-            if (change is ICheckpoint)
-                Sweep(upTo: LastSequenceNr - 1);
-            _writes.Written();
-        });
-    }
-
-    private void Sweep(long upTo)
-    {
-        if (_consensus.Setup.DeleteDelay is { } delay)
-            Timers.StartSingleTimer(key: upTo, new SweepDue(upTo), delay);
-        else
-            _sweeper.SweepUpTo(upTo);
-    }
-
-    private void Saved(TimeSpan now, bool isDurable) =>
-        _core.Receive(now, _self, new SnapshotSaved(_snapshots.Finish(), isDurable), _effects);
-
-    private void SendDeferred(Effect effect)
-    {
-        _backlog.Done(effect.Message!);
-        Send(effect);
-    }
-
-    private void Send(Effect effect)
-    {
-        _meter.Sending(effect.Message!);
-        _router.Send(_self, Self, effect.To, effect.Message!);
-    }
-
-    /// <summary>Whether a core has found that this node must not vote. A restart would find the same.</summary>
-    private static bool IsFatal(Exception failure) => failure is InvariantException or ForeignJournalException or AmnesiaException;
+        Role.Proposer or Role.Acceptor => "akka.consensus.dispatcher",
+        Role.Coordinator or Role.CommitAcceptor => "akka.consensus.transaction-dispatcher",
+        _ => "akka.consensus.state-dispatcher",
+    };
 
     private void GiveUp(Exception reason)
     {
+        Context.Stop(Self);
         if (reason is JournalCorruptException or AmnesiaException)
+        {
+            if (_hooks.TryAbandonJournal(reason))
+                return;
             reason = _consensus.Setup.MarkDamaged(reason);
+        }
+
         _log.Error(reason is JournalException ? null : reason, "The {0} has stopped permanently. {1}", _self.Role, reason.Message);
         _consensus.Fail($"The {RolePaths.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
-        Context.Stop(Self);
     }
 
-    private sealed record SweepDue(long UpTo) : INoSerializationVerificationNeeded;
+    private sealed record DeletionDue(Action Delete) : INoSerializationVerificationNeeded;
 }

@@ -27,17 +27,15 @@ internal class ConsensusJournal : AsyncWriteJournal
     protected ConsensusJournal(Action beforeWrite) => _beforeWrite = beforeWrite;
 
     // Akka may start the plugin before the node has opened its store.
-    private IJournalTable Table => field ??= JournalExtension.Get(_system).Journal;
-
-    private JournalWriter Writer => field ??= new JournalWriter(Table, _beforeWrite);
+    private JournalExtension Journals => field ??= JournalExtension.Get(_system);
 
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
-        Table.Thread.RunAsync(() => Table.Highest(persistenceId));
+        RunAsync(persistenceId, (table, id) => table.Highest(id));
 
     public override async Task ReplayMessagesAsync(IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr,
         long max, Action<IPersistentRepresentation> recoveryCallback)
     {
-        while (await Table.Thread.RunAsync(() => Table.Read(persistenceId, fromSequenceNr, toSequenceNr, (int)Math.Min(max, PageSize)))
+        while (await RunAsync(persistenceId, (table, id) => table.Read(id, fromSequenceNr, toSequenceNr, (int)Math.Min(max, PageSize)))
             .ConfigureAwait(false) is [.., var last] page)
         {
             page.ForEach(recoveryCallback);
@@ -46,9 +44,9 @@ internal class ConsensusJournal : AsyncWriteJournal
     }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
-        Table.Thread.RunAsync(() =>
+        RunAsync(persistenceId, (table, id) =>
         {
-            Table.Delete(persistenceId, toSequenceNr);
+            table.Delete(id, toSequenceNr);
             return Done.Instance;
         });
 
@@ -57,10 +55,16 @@ internal class ConsensusJournal : AsyncWriteJournal
     {
         if (message is not WriteMessages asked)
             return base.AroundReceive(receive, message);
-        Writer.Add(asked, Self);
+        Journals.Find(asked.Messages.OfType<AtomicWrite>().FirstOrDefault()?.PersistenceId ?? "")?.Writer.Add(asked, Self, _beforeWrite);
         return true;
     }
 
     protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages,
         CancellationToken cancellationToken) => throw new UnreachableException($"{nameof(AroundReceive)} takes all writes");
+
+    private Task<T> RunAsync<T>(string persistenceId, Func<IJournalTable, string, T> work)
+    {
+        var journal = Journals.Of(persistenceId);
+        return journal.Table.Thread.RunAsync(() => work(journal.Table, journal.StoredId(persistenceId)));
+    }
 }

@@ -19,18 +19,15 @@ internal sealed class ConsensusSnapshotStore : SnapshotStore
     private readonly ActorSystem _system = Context.System;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    // Akka may start the plugin before the node has opened its store.
-    private ISnapshotTable Table => field ??= JournalExtension.Get(_system).Snapshots;
-
     protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
-        CancellationToken cancellationToken) => Table.Thread.RunAsync(() => Table.Load(persistenceId, _log) is { } snapshot
+        CancellationToken cancellationToken) => RunAsync(persistenceId, (table, id) => table.Load(id, _log) is { } snapshot
             ? new SelectedSnapshot(new SnapshotMetadata(persistenceId, 0, DateTime.MinValue), snapshot)
             : null);
 
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken) =>
-        Table.Thread.RunAsync(() =>
+        RunAsync(metadata.PersistenceId, (table, id) =>
         {
-            Table.Save(metadata.PersistenceId, snapshot, _log);
+            table.Save(id, snapshot, _log);
             return Done.Instance;
         });
 
@@ -42,4 +39,10 @@ internal sealed class ConsensusSnapshotStore : SnapshotStore
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
         Task.CompletedTask;
+
+    private Task<T> RunAsync<T>(string persistenceId, Func<ISnapshotTable, string, T> work)
+    {
+        var journal = JournalExtension.Get(_system).Of(persistenceId);
+        return journal.Snapshots.Thread.RunAsync(() => work(journal.Snapshots, journal.StoredId(persistenceId)));
+    }
 }

@@ -11,7 +11,7 @@ namespace Akka.Consensus.Journal;
 /// The process keeps its lock on the directory until it ends. But somebody may delete the lock file, and another process may create a new
 /// one.
 /// </remarks>
-internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
+internal sealed class EmbeddedStore : ISqlSnapshots
 {
     // The suffixes of SQLite's files: the database itself and its auxiliary files.
     private static readonly string[] Suffixes = ["", "-wal", "-shm", "-journal"];
@@ -24,8 +24,6 @@ internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
         _journal = journal;
         _snapshots = snapshots;
     }
-
-    public IJournalRows Rows => this;
 
     public string Name => _journal.Name;
 

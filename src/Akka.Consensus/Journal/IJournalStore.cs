@@ -16,8 +16,14 @@ namespace Akka.Consensus.Journal;
 /// </remarks>
 internal interface IJournalStore : IDisposable
 {
-    /// <summary>The journal's rows.</summary>
-    IJournalRows Rows { get; }
+    /// <summary>The journal's name in messages to an operator: the file, or the database.</summary>
+    string Name { get; }
+
+    /// <summary>The last rows that are known to be on disk.</summary>
+    HighWaterMark Mark { get; }
+
+    /// <summary>Whether any exception means that the stored content is damaged. False for a busy or full disk.</summary>
+    bool IsDamage(Exception failure);
 
     /// <summary>Gives access to the journal. Call it once, and close the table's thread before you dispose the store.</summary>
     IJournalTable OpenTable(ExtendedActorSystem system);

@@ -15,12 +15,16 @@ namespace Akka.Consensus.Journal;
 /// </remarks>
 internal sealed class JournalExtension : IExtension
 {
+    // No group's name has a slash.
+    private const string BorrowedPrefix = "borrowed/";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     // Maps each data directory to the extension that holds it in this process.
     private static readonly ConcurrentDictionary<string, JournalExtension> Holders = new();
 
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentDictionary<string, OpenJournal> _borrowed = new();
     private readonly ExtendedActorSystem _system;
     private readonly string _directory;
     private readonly Lock _gate = new();
@@ -30,9 +34,7 @@ internal sealed class JournalExtension : IExtension
     {
         _system = system;
         _directory = Path.GetFullPath(SettingsOf(system).DataDirectory);
-        Store = store;
-        Journal = store.OpenTable(system);
-        Snapshots = store.OpenSnapshotTable(system);
+        Own = new OpenJournal(system, store, prefix: "");
         Holders[_directory] = this;
         system.RegisterOnTermination(Close);
         if (system.Settings.CoordinatedShutdownTerminateActorSystem)
@@ -45,14 +47,14 @@ internal sealed class JournalExtension : IExtension
         }
     }
 
-    /// <summary>The journal and the snapshots, open while the ActorSystem runs.</summary>
-    public IJournalStore Store { get; }
+    /// <summary>The journal and the snapshots of the process's own node, open while the ActorSystem runs.</summary>
+    public OpenJournal Own { get; }
 
-    /// <summary>Reads, writes and deletes the rows of the journal.</summary>
-    public IJournalTable Journal { get; }
+    public IJournalStore Store => Own.Store;
 
-    /// <summary>Reads and writes snapshots, so that a large one delays no vote.</summary>
-    public ISnapshotTable Snapshots { get; }
+    public IJournalTable Journal => Own.Table;
+
+    public ISnapshotTable Snapshots => Own.Snapshots;
 
     /// <summary>Completes when the system has terminated and the database is closed and unlocked.</summary>
     /// <remarks>
@@ -67,6 +69,29 @@ internal sealed class JournalExtension : IExtension
     /// <exception cref="JournalException">The journal cannot be used. Later calls throw the same exception.</exception>
     public static JournalExtension Get(ActorSystem system, Func<IJournalStore>? open = null) =>
         SystemExtension<JournalExtension>.Of(system, extended => new JournalExtension(extended, open?.Invoke() ?? Open(extended)));
+
+    /// <summary>Lets the plugins serve the node of a borrowed seat too. Akka.Persistence could not release plugins of its own.</summary>
+    /// <returns>A journal with a new prefix, so that no late request of an earlier loan reaches it.</returns>
+    public OpenJournal OpenBorrowed(IJournalStore store)
+    {
+        var journal = new OpenJournal(_system, store, $"{BorrowedPrefix}{Guid.NewGuid():N}/");
+        return _borrowed[journal.Prefix] = journal;
+    }
+
+    /// <summary>Closes the tables, and then releases the seat.</summary>
+    public void CloseBorrowed(OpenJournal journal)
+    {
+        _borrowed.TryRemove(journal.Prefix, out _);
+        journal.Dispose();
+    }
+
+    /// <summary>The journal of a role; null if its seat was borrowed, and is released.</summary>
+    public OpenJournal? Find(string persistenceId) => persistenceId.StartsWith(BorrowedPrefix, StringComparison.Ordinal)
+        ? _borrowed.GetValueOrDefault(persistenceId[..(persistenceId.LastIndexOf('/') + 1)])
+        : Own;
+
+    /// <exception cref="IOException">The role's seat was borrowed, and is released.</exception>
+    public OpenJournal Of(string persistenceId) => Find(persistenceId) ?? throw new IOException("The borrowed seat is released.");
 
     /// <summary>Opens another file in the data directory, for a thread that may outlive the ActorSystem.</summary>
     /// <returns>Null if the journal is closed, because the directory may have been deleted, or may belong to another process.</returns>
@@ -120,9 +145,7 @@ internal sealed class JournalExtension : IExtension
             _isClosing = true;
         try
         {
-            Journal.Thread.Close();
-            Snapshots.Thread.Close();
-            Store.Dispose();
+            Own.Dispose();
             Holders.TryRemove(new(_directory, this));
             _closed.SetResult();
         }

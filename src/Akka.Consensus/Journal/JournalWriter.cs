@@ -10,7 +10,9 @@ namespace Akka.Consensus.Journal;
 /// Writes the rows of a node's roles with group commit: the rows that arrive during one sync go into the next write. Each role has a
 /// limited share of a write, so the log's rows never wait for a backlog of transactions. Thread-safe.
 /// </summary>
-internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = null)
+/// <param name="table">The node's journal.</param>
+/// <param name="prefix">The start of each persistence id that is not stored.</param>
+internal sealed class JournalWriter(IJournalTable table, string prefix = "")
 {
     /// <summary>How many rows of one role a write takes. A role tolerates a crash between any two of its rows.</summary>
     public const int MaxRowsOfRole = 256;
@@ -35,7 +37,8 @@ internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = n
     /// <summary>Writes a role's rows, and reports success or failure to the role.</summary>
     /// <param name="asked">The journal plugin's request.</param>
     /// <param name="journal">The journal plugin's actor.</param>
-    public void Add(WriteMessages asked, IActorRef journal)
+    /// <param name="beforeWrite">Throws to make a write fail.</param>
+    public void Add(WriteMessages asked, IActorRef journal, Action? beforeWrite = null)
     {
         var request = new Request(asked, journal);
         _arrived.Enqueue(request);
@@ -43,11 +46,11 @@ internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = n
         {
             // No later work of the thread may come between its writes: a restarted role must read all rows of its predecessor.
             while (!request.IsAnswered)
-                WriteNext();
+                WriteNext(beforeWrite);
         });
     }
 
-    private void WriteNext()
+    private void WriteNext(Action? beforeWrite)
     {
         while (_arrived.TryDequeue(out var next))
             _unanswered.Add(next);
@@ -55,11 +58,11 @@ internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = n
         foreach (var request in _unanswered)
         {
             for (var taken = 0; taken < MaxRowsOfRole && request.Unwritten.TryDequeue(out var row); taken++)
-                rows.Add(row);
+                rows.Add(prefix.Length == 0 ? row : row.Update(row.SequenceNr, row.PersistenceId[prefix.Length..], false, null, null));
         }
 
         // After a failure it is unknown what was written, so the remaining rows must not follow.
-        var failure = table.Thread.Try(() => Write(rows));
+        var failure = table.Thread.Try(() => Write(rows, beforeWrite));
         using var scope = new InlineScope();
         foreach (var request in _unanswered)
         {
@@ -71,7 +74,7 @@ internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = n
         _unanswered.RemoveAll(request => request.IsAnswered);
     }
 
-    private void Write(List<IPersistentRepresentation> rows)
+    private void Write(List<IPersistentRepresentation> rows, Action? beforeWrite)
     {
         beforeWrite?.Invoke();
         table.Write(rows);

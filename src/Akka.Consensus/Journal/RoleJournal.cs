@@ -12,19 +12,19 @@ namespace Akka.Consensus.Journal;
 internal sealed class RoleJournal
 {
     private readonly string _persistenceId;
-    private readonly IJournalRows _rows;
+    private readonly IJournalStore _store;
     private readonly ILoggingAdapter _log;
     private readonly RowChain _chain;
     private readonly RoleMark _mark;
     private bool _isMarkStuck;
 
-    public RoleJournal(string persistenceId, IJournalRows rows, SerializerWithStringManifest serializer, ILoggingAdapter log)
+    public RoleJournal(string persistenceId, IJournalStore store, SerializerWithStringManifest serializer, ILoggingAdapter log)
     {
         _persistenceId = persistenceId;
-        _rows = rows;
+        _store = store;
         _log = log;
-        _chain = new RowChain(rows.Name, persistenceId, serializer);
-        _mark = rows.Mark.Of(persistenceId);
+        _chain = new RowChain(store.Name, persistenceId, serializer);
+        _mark = store.Mark.Of(persistenceId);
     }
 
     /// <summary>Reads the next row during recovery.</summary>
@@ -39,8 +39,8 @@ internal sealed class RoleJournal
         var change = _chain.Read(stored, number);
         if (number == _mark.Last.Number && _chain.Last != _mark.Last)
         {
-            throw JournalFailures.Damaged(_rows.Name,
-                $"row {number} of '{_persistenceId}' is not the one that '{_rows.Mark.Path}' has on record");
+            throw JournalFailures.Damaged(_store.Name,
+                $"row {number} of '{_persistenceId}' is not the one that '{_store.Mark.Path}' has on record");
         }
 
         return change;
@@ -54,36 +54,36 @@ internal sealed class RoleJournal
         _chain.Complete();
         var last = _chain.Last;
         if (last.Number < highest)
-            throw JournalFailures.Damaged(_rows.Name, $"row {highest} of '{_persistenceId}' exists, but cannot be read");
+            throw JournalFailures.Damaged(_store.Name, $"row {highest} of '{_persistenceId}' exists, but cannot be read");
         if (last.Number < _mark.Last.Number)
-            throw JournalFailures.Truncated(_rows.Name, _rows.Mark.Path, _persistenceId, last.Number, _mark.Last.Number);
+            throw JournalFailures.Truncated(_store.Name, _store.Mark.Path, _persistenceId, last.Number, _mark.Last.Number);
         if (last == _mark.Last)
             return;
-        if (_mark.Last.Number == 0 && _rows.Mark.WasMissing)
+        if (_mark.Last.Number == 0 && _store.Mark.WasMissing)
         {
             _log.Warning("'{0}' was missing, so this start cannot detect whether the journal '{1}' was truncated.",
-                _rows.Mark.Path, _rows.Name);
+                _store.Mark.Path, _store.Name);
         }
 
         Raise(last);
     }
 
     /// <summary>Creates the row for an event.</summary>
-    /// <param name="change">The event.</param>
-    /// <param name="durable">Call this when the row is on disk.</param>
-    public StoredRow Add(IEvent change, out Action durable)
+    public StoredRow Add(IEvent change)
     {
         var row = _chain.Add(change, out var stamp);
-        durable = () => Raise(stamp.Value);
+
+        // The journal's thread calls it: the mark is a file too, and an actor that runs inline must not wait for the disk.
+        row.OnDurable = () => Raise(stamp.Value);
         return row;
     }
 
     /// <summary>Why the node must stop after a journal failure; null if a restart may help.</summary>
-    public JournalException? AsFatalFailure(Exception failure) => JournalFailures.FindDamage(failure, _rows.IsDamage) switch
+    public JournalException? AsFatalFailure(Exception failure) => JournalFailures.FindDamage(failure, _store.IsDamage) switch
     {
         null => null,
         JournalException known => known,
-        var damage => JournalFailures.Damaged(_rows.Name,
+        var damage => JournalFailures.Damaged(_store.Name,
             $"'{_persistenceId}' cannot be used after row {_chain.Count} ({damage.Message.TrimEnd('.')})".ReplaceLineEndings(" "),
                 damage),
     };
@@ -99,7 +99,7 @@ internal sealed class RoleJournal
         catch (IOException failure)
         {
             if (!_isMarkStuck)
-                _log.Warning("'{0}' cannot be written: {1}", _rows.Mark.Path, failure.Message);
+                _log.Warning("'{0}' cannot be written: {1}", _store.Mark.Path, failure.Message);
             _isMarkStuck = true;
         }
     }

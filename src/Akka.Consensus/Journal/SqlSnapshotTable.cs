@@ -59,7 +59,7 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
                 throw new InvalidDataException("the stored row is not a learner's snapshot");
             return pieces is null ? snapshot : snapshot with { State = pieces.Read(created) };
         }
-        catch (Exception damage) when (!JournalFailures.IsTransient(damage, store.Rows.IsDamage))
+        catch (Exception damage) when (!JournalFailures.IsTransient(damage, store.IsDamage))
         {
             PutAside(damage.Message, log);
             return null;
@@ -83,7 +83,7 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
                 _database.Command(Replace, persistenceId, created, serializer.ToBinary(snapshot), manifest, serializer.Identifier));
             pieces?.Tidy();
         }
-        catch (Exception damage) when (store.Rows.IsDamage(damage))
+        catch (Exception damage) when (store.IsDamage(damage))
         {
             PutAside(damage.Message, log);
             throw;

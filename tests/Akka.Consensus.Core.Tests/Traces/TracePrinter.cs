@@ -47,9 +47,10 @@ internal sealed class TracePrinter(TraceWorld world) : Observer
     {
         if (_notes.TryGetValue(role, out var notes))
             notes.Take();
+        var waiting = world.Shell.TakeWaiting(role);
         if (!world.Script.Hangs(role.Node))
             return;
-        foreach (var (change, to, message) in role.Disk.Waiting.Where(w => _held.Add(w.Event ?? (object)w.Message!)))
+        foreach (var (_, to, message, change, _, _) in waiting.Where(w => _held.Add(w.Event ?? (object)w.Message!)))
         {
             if (change is not null)
                 _report.Detail(role.Node.Name, $"(waits for disk) stores {TraceText.Of(change)}");
@@ -60,7 +61,7 @@ internal sealed class TracePrinter(TraceWorld world) : Observer
 
     public override void Dying(RoleHost role)
     {
-        foreach (var (change, _, _) in role.Disk.Waiting.Where(w => w.Event is not null).Skip(role.Disk.Survivors ?? 0))
-            _report.Note(role.Node.Name, $"loses {TraceText.Of(change!)}");
+        foreach (var change in role.Disk.Waiting.Skip(role.Disk.Survivors ?? 0))
+            _report.Note(role.Node.Name, $"loses {TraceText.Of(change)}");
     }
 }

@@ -28,7 +28,7 @@ internal sealed class TraceWorld
         Network = new TraceNetwork(this);
         Script = new Script(Network.Send);
         Printer = new TracePrinter(this);
-        _world = new World(seed: 1, FaultPlan.None, new Trace(), schedule: Script);
+        _world = new World(seed: 1, FaultPlan.None, new Trace(), schedule: Script) { Shell = Shell };
     }
 
     public TraceReport Report { get; }
@@ -40,6 +40,8 @@ internal sealed class TraceWorld
     public Script Script { get; }
 
     public TracePrinter Printer { get; }
+
+    public RecordingShell Shell { get; } = new();
 
     /// <summary>The replicated log; null where there is none.</summary>
     public LogCluster? Log { get; private set; }
@@ -117,7 +119,7 @@ internal sealed class TraceWorld
             throw new TraceException($"{node.Name} is down already");
         foreach (var role in node.Roles)
         {
-            role.Disk.Survivors = Math.Min(kept, role.Disk.Waiting.Count(w => w.Event is not null));
+            role.Disk.Survivors = Math.Min(kept, role.Disk.Waiting.Count);
             kept -= role.Disk.Survivors.Value;
         }
 

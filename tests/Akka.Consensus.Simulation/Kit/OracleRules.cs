@@ -130,7 +130,6 @@ internal static class OracleRules
         // Storage and crashes
         ["rows"] = "a journal has only rows that an acceptor may write",
         ["journal"] = "a journal that has lost no row is not refused at a restart",
-        ["restart"] = "the journal plugin does not fail while its disk works",
         ["invariant"] = "no core finds one of its own invariants broken",
         ["exception"] = "no core throws an unexpected exception",
     };

@@ -1,4 +1,6 @@
 using System.Runtime.Serialization;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Serialization.Proto;
@@ -46,12 +48,18 @@ internal sealed class ReplacingRowDeleted : Shell
     }
 }
 
-/// <summary>
-/// Defers messages that wait for a write through the journal. Messages that remain after the write form a batch without an event.
-/// </summary>
-internal sealed class DeferredByTheJournal : Shell
+/// <summary>A driver that sends a message while the events before it are still being written.</summary>
+internal sealed class SendsBeforeItStores : Shell
 {
-    public override bool WritesOnlyEvents => false;
+    public override RoleDriver NewDriver(RoleHost host, IRole core, Backlog backlog, JournalSweeper sweeper) =>
+        new Wrong(host, core, backlog, sweeper);
+
+    private sealed class Wrong(RoleHost host, IRole core, Backlog backlog, JournalSweeper sweeper)
+        : RoleDriver(host.Address, core, host, backlog, sweeper)
+    {
+        protected override void Execute(Effect effect) =>
+            base.Execute(effect.Kind == EffectKind.SendWhenDurable ? effect with { Kind = EffectKind.Send } : effect);
+    }
 }
 
 /// <summary>

@@ -70,7 +70,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, Tr
         HoldAgain(known);
         if (plan.IsOneJournal)
         {
-            Replay(Role.Disk.Recover());
+            Replay([.. Role.Disk.Durable.Select(OnTheWire.Restore)]);
             return;
         }
 

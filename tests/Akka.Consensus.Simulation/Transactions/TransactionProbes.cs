@@ -177,7 +177,7 @@ internal sealed class TransactionProbes(World world) : Observer
 
         if (role.Address.Role != Role.Coordinator)
             return;
-        var stored = role.Disk.Recover();
+        var stored = role.Disk.Durable;
         if (stored.OfType<CommitDecided>().Any(d => !stored.OfType<CommitEnded>().Any(e => e.Id == d.Transaction.Id)))
             world.Probes.Hit(TransactionProbe.CoordinatorRecoveredACommit);
         if (stored.OfType<TransactionBegun>().Any(b => !stored.Any(e => e is CommitDecided d && d.Transaction.Id == b.Transaction.Id

@@ -1,6 +1,6 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Serialization;
@@ -58,7 +58,7 @@ public sealed class BacklogSpec
     public void A_role_that_recovers_should_keep_so_many_messages()
     {
         Assert.Equal([false, false, true, true],
-            new[] { FromClient, FromOwnNode, FromOtherNode, FromOwnNode }.Select(p => _backlog.ShouldDrop(p, isRecovering: true)));
+            new[] { FromClient, FromOwnNode, FromOtherNode, FromOwnNode }.Select(p => ShouldDrop(p, isRecovering: true)));
     }
 
     [Fact]
@@ -72,5 +72,5 @@ public sealed class BacklogSpec
         Assert.True(_backlog.TryDefer(reply));
     }
 
-    private bool ShouldDrop(Packet packet) => _backlog.ShouldDrop(packet, isRecovering: false);
+    private bool ShouldDrop(Packet packet, bool isRecovering = false) => _backlog.ShouldDrop(packet.From, packet.Message, isRecovering);
 }

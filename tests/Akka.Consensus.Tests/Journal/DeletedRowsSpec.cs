@@ -51,7 +51,7 @@ public sealed class DeletedRowsSpec : TestBed
             _events = events;
             _done = done;
             _missing = events.Length + events.Count(e => e is ICheckpoint);
-            _journal = new RoleJournal(PersistenceId, JournalExtension.Get(Context.System).Store.Rows, RowsSerializer.Instance,
+            _journal = new RoleJournal(PersistenceId, JournalExtension.Get(Context.System).Store, RowsSerializer.Instance,
                 NoLogger.Instance);
             JournalPluginId = "akka.consensus.journal";
             SnapshotPluginId = "akka.persistence.no-snapshot-store";
@@ -84,9 +84,8 @@ public sealed class DeletedRowsSpec : TestBed
 
         protected override void OnRecoveryFailure(Exception reason, object? message = null) => _done.TrySetException(reason);
 
-        private void Store(IEvent change) => PersistAsync(_journal.Add(change, out var durable), _ =>
+        private void Store(IEvent change) => PersistAsync(_journal.Add(change), _ =>
         {
-            durable();
             if (change is ICheckpoint)
                 DeleteMessages(LastSequenceNr - 1);
             Count();

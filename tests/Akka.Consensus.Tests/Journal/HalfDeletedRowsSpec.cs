@@ -69,8 +69,9 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : TestBed, IClassF
         memory.TrimUpTo(memory.Log.Start, effects);
         foreach (var effect in effects.Items)
         {
-            Insert(connection, journal.Add(effect.Event!, out var durable), ++last);
-            durable();
+            var row = journal.Add(effect.Event!);
+            Insert(connection, row, ++last);
+            row.OnDurable!();
         }
 
         return last;

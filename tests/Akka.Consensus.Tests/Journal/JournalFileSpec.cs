@@ -46,7 +46,7 @@ public sealed class JournalFileSpec : IDisposable
     public void A_row_that_never_reached_the_disk_should_not_be_missed()
     {
         _folder.Live(2);
-        _folder.Live(0, journal => journal.Add(new Happened("lost"), out _));
+        _folder.Live(0, journal => journal.Add(new Happened("lost")));
 
         Assert.Equal(Expected(2), _folder.Live(0));
     }

@@ -36,8 +36,9 @@ internal sealed class JournalFolder : IDisposable
         var events = Read(connection, journal);
         for (var i = 1; i <= rows; i++)
         {
-            Insert(connection, journal.Add(new Happened($"event {events.Count + i}"), out var durable), events.Count + i);
-            durable();
+            var row = journal.Add(new Happened($"event {events.Count + i}"));
+            Insert(connection, row, events.Count + i);
+            row.OnDurable!();
         }
 
         killed?.Invoke(journal);

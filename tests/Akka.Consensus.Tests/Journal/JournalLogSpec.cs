@@ -143,9 +143,9 @@ public sealed class JournalLogSpec : IDisposable
         journal.Complete(log.Highest(JournalFolder.Role));
         for (var number = events.Count + 1; number <= events.Count + rows; number++)
         {
-            var row = journal.Add(new Happened($"event {number}"), out var durable);
+            var row = journal.Add(new Happened($"event {number}"));
             log.Rows.Append([new LogRecord(JournalFolder.Role, number, row.Bytes)]);
-            durable();
+            row.OnDurable!();
         }
 
         return events;

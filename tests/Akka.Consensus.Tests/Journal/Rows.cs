@@ -42,12 +42,24 @@ internal sealed class RowsSerializer() : SerializerWithStringManifest(null!)
     public static RowChain Chain(string persistenceId = "some-role") => new("/data/journal.db", persistenceId, Instance);
 }
 
-/// <summary>A journal without its snapshots.</summary>
-internal sealed class RowsOf(IEmbeddedJournal journal) : IJournalRows
+/// <summary>A journal without its snapshots. The spec disposes it.</summary>
+internal sealed class RowsOf(IEmbeddedJournal journal) : IJournalStore
 {
+    public string? Notice => null;
+
+    public JournalHold Hold { get; } = new();
+
     public string Name => journal.Name;
 
     public HighWaterMark Mark => journal.Mark;
 
     public bool IsDamage(Exception failure) => false;
+
+    public IJournalTable OpenTable(Actor.ExtendedActorSystem system) => journal.OpenTable(system);
+
+    public ISnapshotTable OpenSnapshotTable(Actor.ExtendedActorSystem system) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+    }
 }

@@ -110,27 +110,6 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
-    public async Task A_borrowed_role_whose_journal_hangs_should_still_hear_its_own_node_and_keep_sessions_alive()
-    {
-        var replica = await StartAsync();
-        await replica.TokenAsync();
-        var (consensus, nobody, core) = (replica.Consensus, Actor.ActorRefs.Nobody, new HangingCore(replica.Consensus.Settings.MaxBacklog));
-        var (self, other) = (RoleAddress.Proposer(new("borrowed")), RoleAddress.Proposer(new(replica.Id)));
-        var journal = new BorrowedJournal((Actor.ExtendedActorSystem)replica.System, replica.Keeper, NoLogger.Instance, post: _ => { });
-        var role = new BorrowedRole(self with { Role = Role.RegisterLearner }, core, consensus, journal,
-            new Router(self.Node, consensus.Peers, replica.Keeper.Hold), nobody, post: _ => { });
-        role.Recover();
-        role.Start(() => { });
-        var (local, question) = (new Core.Replica.LearnerStarted(), new Core.MultiPaxos.GetAcceptedBallot(Ballot.Zero, 1));
-
-        role.Receive(new Packet(self, local).Local(), nobody);
-        role.Receive(new Packet(other, new Core.Election.Heartbeat()).Local(), nobody);
-        role.Receive(new Packet(other, question).Local(), nobody);
-
-        Assert.Equal([local, question], core.Received);
-    }
-
-    [Fact]
     public async Task Two_phase_commit_should_warn_once()
     {
         var replica = await StartAsync();
@@ -399,30 +378,5 @@ public sealed class SqliteSeatSpec : SeatSpec
     {
         var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync(persistence: persistence));
         Execute(refusal.Message[refusal.Message.IndexOf("CREATE", StringComparison.Ordinal)..]);
-    }
-
-    /// <summary>Has so many messages wait for one write.</summary>
-    private sealed class HangingCore(int waiting) : IRole
-    {
-        public List<IMessage> Received { get; } = [];
-
-        public Pace Pace => Pace.Idle;
-
-        public void Recover(IEvent stored)
-        {
-        }
-
-        public void Start(TimeSpan now, Effects effects)
-        {
-            effects.Persist(new Admitted());
-            for (var i = 0; i < waiting; i++)
-                effects.SendWhenDurable(default, new Core.Election.Heartbeat());
-        }
-
-        public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => Received.Add(message);
-
-        public void Tick(TimeSpan now, Effects effects)
-        {
-        }
     }
 }

@@ -16,7 +16,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
     private static readonly string[] Plugins =
     [
         "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "SqlJournalTable", "PluginEvents", "PluginThread",
-        "JournalLog", "StopOrder", "SeatRows", "BorrowedJournal",
+        "JournalLog", "StopOrder", "SeatJournalTable",
     ];
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Members"],
             ["Election", "Seats"],
             ["MultiPaxos", "SinglePaxos"],
-            ["Sessions"],
+            ["Sessions", "Driver"],
             ["StateMachines"],
             ["Locks"],
             ["Replica", "Format1", "Downing"],

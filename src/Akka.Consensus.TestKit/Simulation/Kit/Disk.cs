@@ -1,4 +1,6 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Driver;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Simulation.Kit;
 
@@ -11,7 +13,7 @@ namespace Akka.Consensus.Simulation.Kit;
 /// next incarnation runs without it. The next write of that incarnation then finds its position taken and fails too, as it does with the
 /// unique index of the real journal.
 /// </remarks>
-internal sealed class Disk(RoleHost role)
+internal sealed class Disk(RoleHost role) : IRoleStorage
 {
     private const long Ms = Schedule.Millisecond;
     private const long LongestHang = 4 * Schedule.Second;
@@ -24,14 +26,12 @@ internal sealed class Disk(RoleHost role)
     private readonly World _world = role.Node.World;
     private readonly Prng _random = role.Node.World.Disks;
     private readonly JournalRows _rows = new(role.Node, role.Node.World.Schedule, role.Node.World.Disks, role.Node.World.Shell);
-    private readonly Queue<Pending> _pending = new();
+    private readonly Queue<IEvent> _pending = new();
     private int _mark;
     private int _known;
     private int _write;
     private int _fences;
     private bool _isWriting;
-
-    private readonly record struct Pending(IEvent? Event, RoleAddress To = default, IMessage? Message = null, IOutcome? Outcome = null);
 
     /// <summary>Called once when the next write begins, with its duration.</summary>
     public Action<long>? OnNextWrite { get; set; }
@@ -45,8 +45,8 @@ internal sealed class Disk(RoleHost role)
     /// <summary>All events that were stored and not rolled back, including those deleted since.</summary>
     public IReadOnlyList<IEvent> Durable => _rows.All;
 
-    /// <summary>The pending events, and the messages that wait for them.</summary>
-    public IEnumerable<(IEvent? Event, RoleAddress To, IMessage? Message)> Waiting => _pending.Select(p => (p.Event, p.To, p.Message));
+    /// <summary>The events that wait to be written.</summary>
+    public IReadOnlyCollection<IEvent> Waiting => _pending;
 
     /// <summary>How many pending events survive a crash; null for a random number.</summary>
     public int? Survivors { get; set; }
@@ -72,34 +72,33 @@ internal sealed class Disk(RoleHost role)
             _rows.Add(change);
     }
 
-    /// <summary>Reads the events that a new incarnation of the role recovers.</summary>
-    public IReadOnlyList<IEvent> Recover()
+    public JournalSweeper NewSweeper() => _rows.NewSweeper();
+
+    public void Replay(RoleDriver driver)
     {
         _known = _rows.All.Count;
         _mark = Math.Max(_mark, _known);
-        var events = _rows.Read().Select(OnTheWire.Restore).ToList();
+        var rows = _rows.Read();
+        if (role.Snapshots.Durable is { } snapshot)
+            driver.Recover((Snapshot)OnTheWire.Restore(snapshot));
+        foreach (var (number, stored) in rows)
+            driver.Recover(number, stored is null ? null : OnTheWire.Restore(stored));
         if (_rows.WasReadBetweenTwoSteps)
             _world.Probes.Hit(Probe.JournalWasReadBetweenTwoStepsOfADeletion);
         if (_rows.WasReadDuringAStep)
             _world.Probes.Hit(Probe.RowsWereDeletedWhileTheyWereRead);
-        return events;
     }
 
     public void Append(IEvent change)
     {
-        _pending.Enqueue(new Pending(change));
+        _pending.Enqueue(change);
         if (!_isWriting)
             Write();
     }
 
-    /// <summary>Sends the message when every event before it is durable: at once if all are.</summary>
-    public void SendWhenDurable(RoleAddress to, IMessage message)
-    {
-        if (IsIdle)
-            role.Group.Send(role, to, message);
-        else
-            _pending.Enqueue(new Pending(null, to, message));
-    }
+    public void Save(Snapshot snapshot) => role.Snapshots.Save(snapshot);
+
+    public void ScheduleDeletion(Action delete) => delete();
 
     /// <summary>A write of another instance of the role. It fails if its position is taken.</summary>
     public bool TryInsert(int position, IEvent change)
@@ -113,15 +112,11 @@ internal sealed class Disk(RoleHost role)
     /// <summary>Prevents failed writes from being stored later, as if another row had taken their position.</summary>
     public void Fence() => _fences++;
 
-    /// <summary>
-    /// Reports an outcome to the application when all preceding events are durable. Call it only while an event is pending.
-    /// </summary>
-    public void TellWhenDurable(IOutcome outcome) => _pending.Enqueue(new Pending(null, Outcome: outcome));
-
     /// <summary>The role died, alone or with its process.</summary>
     /// <returns>How many events were lost.</returns>
     public int Crash()
     {
+        role.Snapshots.Crash();
         var unwritten = Abandon();
         var kept = HasStrayWrite ? 0 : Survivors ?? (int)_random.Between(0, unwritten.Count);
         foreach (var change in unwritten.Take(kept))
@@ -161,18 +156,7 @@ internal sealed class Disk(RoleHost role)
     private void Write()
     {
         _isWriting = true;
-        var write = ++_write;
-        var count = 0;
-        foreach (var pending in _pending)
-            count += pending.Event is null ? 0 : 1;
-        if (count == 0)
-        {
-            // Only a mutant gets here. After five such calls in a row, Akka.Persistence considers the disk broken, and all roles of the
-            // node restart.
-            throw new ViolationException("restart",
-                $"the journal plugin of {_node.Name} is called with nothing to write: it fails, though its disk has not");
-        }
-
+        var (write, count) = (++_write, _pending.Count);
         var (time, isGivenUp) = NextWriteTakes is { } wanted ? (wanted, false) : Draw();
         NextWriteTakes = null;
         OnNextWrite?.Invoke(time);
@@ -236,36 +220,17 @@ internal sealed class Disk(RoleHost role)
 
     private void Finish(int count, bool isStored)
     {
-        while (count > 0)
+        for (; count > 0; count--)
         {
-            var next = _pending.Dequeue();
-            if (next.Event is null)
-            {
-                Let(next);
-                continue;
-            }
-
-            count--;
-            if (!isStored)
-                continue;
-            Keep(next.Event);
-            _rows.Told(_rows.All.Count);
+            var change = _pending.Dequeue();
+            if (isStored)
+                Keep(change);
+            role.Written(_rows.All.Count, change);
         }
 
-        while (_world.Shell.WritesOnlyEvents && _pending.TryPeek(out var deferred) && deferred.Event is null)
-            Let(_pending.Dequeue());
         _isWriting = false;
         if (_pending.Count > 0)
             Write();
-    }
-
-    /// <summary>Sends a message, or reports an outcome, that was waiting for the disk.</summary>
-    private void Let(Pending waiting)
-    {
-        if (waiting.Outcome is not null)
-            role.Tell(waiting.Outcome);
-        else
-            role.Group.Send(role, waiting.To, waiting.Message!);
     }
 
     /// <summary>
@@ -312,7 +277,7 @@ internal sealed class Disk(RoleHost role)
     /// <summary>Discards everything that is pending.</summary>
     private List<IEvent> Abandon()
     {
-        var unwritten = _pending.Where(p => p.Event is not null).Select(p => p.Event!).ToList();
+        var unwritten = _pending.ToList();
         _pending.Clear();
         _isWriting = IsHung = false;
         _write++;

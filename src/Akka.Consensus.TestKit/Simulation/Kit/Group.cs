@@ -28,6 +28,9 @@ internal sealed class Group(World world, string name = "")
     /// <summary>The tick interval of a role with a slow pace, as in the actor shell.</summary>
     public TimeSpan SlowTickInterval { get; set; } = new GroupSettings().ElectionTimeout / 4;
 
+    /// <summary>The setting <c>max-backlog</c>.</summary>
+    public int MaxBacklog { get; set; } = 10_000;
+
     /// <summary>The byte limits for messages with more than one item.</summary>
     public ItemLimits ItemLimits { get; init; } = ItemLimits.Frame;
 

@@ -39,12 +39,11 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         _storedAt.Add(schedule.Now);
     }
 
-    /// <summary>Called when the role learns that a row is stored.</summary>
-    /// <param name="number">Its number.</param>
-    public void Told(int number)
+    /// <summary>Begins a new incarnation of the role.</summary>
+    public JournalSweeper NewSweeper()
     {
-        if (_rows[number - 1] is ICheckpoint)
-            _sweeper?.SweepUpTo(number - 1);
+        var incarnation = ++_incarnation;
+        return _sweeper = shell.NewSweeper(upTo => Ask(upTo, incarnation), (int)random.Between(1, 4));
     }
 
     /// <summary>Called when the role has crashed. A deletion that it requested may or may not complete.</summary>
@@ -58,15 +57,13 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
             _asked = _deleted;
     }
 
-    /// <summary>Reads the rows that a new incarnation of the role recovers, in order.</summary>
+    /// <summary>Reads the rows in order. A row that the replay skips has no event.</summary>
     /// <exception cref="ViolationException">The shell refuses the journal, although it is intact.</exception>
-    public IReadOnlyList<IEvent> Read()
+    public List<(long Number, IEvent? Event)> Read()
     {
         WasReadBetweenTwoSteps = WasReadDuringAStep = false;
         var replay = shell.NewReplay();
-        var taken = new List<IEvent>();
-        var incarnation = ++_incarnation;
-        _sweeper = shell.NewSweeper(upTo => Ask(upTo, incarnation), (int)random.Between(1, 4));
+        var taken = new List<(long, IEvent?)>();
         var lost = Math.Max(_deleted, _asked);
         var read = _deleted + (lost > _deleted ? random.Between(0, lost - _deleted) : 0);
         for (var number = _deleted + 1; number <= _rows.Count; number++)
@@ -76,9 +73,7 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
             var row = _rows[(int)number - 1];
             WasReadDuringAStep |= number == lost + 1 && read > _deleted && lost > read;
             WasReadBetweenTwoSteps |= number == _deleted + 1 && number > 1 && row is not ICheckpoint;
-            _sweeper.Recovered(number, row is ICheckpoint);
-            if (replay.Read(number, row is ICheckpoint))
-                taken.Add(row);
+            taken.Add((number, replay.Read(number, row is ICheckpoint) ? row : null));
         }
 
         if (replay.Missing is { } missing)
@@ -86,7 +81,6 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         if (_rows.Count > 0 && lost >= _rows.Count)
             throw Refused($"row {_rows.Count} cannot be read");
         _deleted = _asked = lost;
-        _sweeper.Start();
         return taken;
     }
 

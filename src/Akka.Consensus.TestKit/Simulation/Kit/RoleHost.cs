@@ -1,23 +1,25 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Driver;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Drives one role of one node as the actor shell does: executes its effects in order, on the role's own journal.</summary>
-internal sealed class RoleHost : IRecipient
+/// <summary>One role of one node. Connects its <see cref="RoleDriver"/> to the simulated storage, network and timers.</summary>
+internal sealed class RoleHost : IRecipient, IRoleHost
 {
     // How long a job waits for a thread: mostly, and at times.
     private const long ShortJobDelay = 200;
     private const long LongJobDelay = 30 * Schedule.Millisecond;
 
-    private readonly Effects _effects = new();
     private readonly Queue<IOutcome> _untold = new();
     private readonly Func<IRole> _create;
     private readonly Action<IOutcome> _tell;
 
     // The messages that wait while the role is in a slow call; null while it is not.
     private Queue<Action>? _mailbox;
+    private RoleDriver? _driver;
+    private Backlog? _backlog;
     private TimeSpan _tickedAt = TimeSpan.MinValue / 2;
 
     internal RoleHost(Group group, Node node, RoleAddress address, Func<IRole> create, Action<IOutcome> tell)
@@ -28,9 +30,8 @@ internal sealed class RoleHost : IRecipient
         Name = $"{group.Name} {address.Name} {address.Role.ToString().ToLowerInvariant()}".TrimStart();
         _create = create;
         _tell = tell;
-        Disk = new Disk(this);
+        Storage = Disk = new Disk(this);
         Snapshots = new SnapshotStore(this);
-        Storage = new LocalStorage(Disk, Snapshots);
         Supervisor = new Supervisor(this);
     }
 
@@ -51,7 +52,7 @@ internal sealed class RoleHost : IRecipient
 
     public SnapshotStore Snapshots { get; }
 
-    /// <summary>By default the <see cref="Disk"/> and the <see cref="Snapshots"/>. Replace it only before the first start.</summary>
+    /// <summary>By default the <see cref="Disk"/>. Replace it only before the first start.</summary>
     public IRoleStorage Storage { get; set; }
 
     public Supervisor Supervisor { get; }
@@ -80,11 +81,12 @@ internal sealed class RoleHost : IRecipient
     public void Start()
     {
         Core = _create();
-        foreach (var stored in Storage.Recover())
-            Core.Recover(stored);
+        _backlog = new Backlog(Address.Node, Group.MaxBacklog, () => _mailbox?.Count ?? 0);
+        var driver = _driver = Node.World.Shell.NewDriver(this, Core, _backlog, Storage.NewSweeper());
+        Storage.Replay(driver);
         Group.Recovered(this);
-        Core.Start(Node.Now, _effects);
-        Execute();
+        driver.Start(Node.Now);
+        Execute(driver);
     }
 
     /// <returns>How many events were lost.</returns>
@@ -93,9 +95,8 @@ internal sealed class RoleHost : IRecipient
         if (Core is null)
             return 0;
         Group.Dying(this);
-        Core = null;
-        _mailbox = null;
-        _effects.Clear();
+        _driver?.Effects.Clear();
+        (Core, _driver, _mailbox) = (null, null, null);
         Incarnation++;
         return Storage.Crash();
     }
@@ -122,6 +123,8 @@ internal sealed class RoleHost : IRecipient
             return;
         if (Node.KnownGroup?.Meet(envelope.Stamp, envelope.Message) is Kinship.Outdated or Kinship.Foreign)
             return;
+        if (_backlog!.ShouldDrop(envelope.Sender, envelope.Message, isRecovering: false))
+            return;
         if (envelope.Message is ClientMessage { IsProven: true } known)
             Node.KnownClients.Add(known.Client.Value);
         if (envelope.IsForAFormerIncarnation)
@@ -131,7 +134,7 @@ internal sealed class RoleHost : IRecipient
 
     public void Receive(RoleAddress from, IMessage message, int hops = 0)
     {
-        if (Core is null)
+        if (_driver is not { } driver)
             return;
         if (_mailbox is not null)
         {
@@ -140,20 +143,23 @@ internal sealed class RoleHost : IRecipient
         }
 
         Group.Received(this, from, message);
-        Core.Receive(Node.Now, from, message, _effects);
+        if (message is SnapshotSaved saved)
+            driver.Saved(Node.Now, saved.IsDurable);
+        else
+            driver.Receive(Node.Now, from, message);
         Hops = hops + 1;
-        Execute();
+        Execute(driver);
     }
 
     public void Tick()
     {
         // As in the shell, a role gets no more ticks than its pace requires.
-        if (Core is null || _mailbox is not null || Core.Pace == Pace.Idle
-            || (Core.Pace == Pace.Slow && Node.Now - _tickedAt < Group.SlowTickInterval))
+        if (_driver is not { Pace: not Pace.Idle and var pace } driver || _mailbox is not null
+            || (pace == Pace.Slow && Node.Now - _tickedAt < Group.SlowTickInterval))
             return;
         _tickedAt = Node.Now;
-        Core.Tick(Node.Now, _effects);
-        Execute();
+        driver.Tick(Node.Now);
+        Execute(driver);
     }
 
     /// <summary>Calls the core for an application on the same node. Does nothing while the role is down or paused.</summary>
@@ -161,36 +167,34 @@ internal sealed class RoleHost : IRecipient
     public bool Call<TCore>(Action<TCore, TimeSpan, Effects> call)
         where TCore : class, IRole
     {
-        if (Core is null || Node.IsPaused)
+        if (_driver is not { } driver || Node.IsPaused)
             return false;
-        call((TCore)Core, Node.Now, _effects);
-        Execute();
+        call((TCore)Core!, Node.Now, driver.Effects);
+        Execute(driver);
         return true;
     }
 
-    internal void Tell(IOutcome outcome)
-    {
-        Group.OnOutcome(this, outcome);
-        _tell(outcome);
-    }
+    /// <inheritdoc cref="RoleDriver.Written"/>
+    public void Written(long number, IEvent change) => _driver!.Written(number, change);
 
-    /// <summary>Outcomes are reported after all other effects, because applications may call the core at once.</summary>
-    private void Execute()
+    void IRoleHost.Append(IEvent change) => Storage.Append(change);
+
+    void IRoleHost.Save(Snapshot snapshot) => Storage.Save(snapshot);
+
+    void IRoleHost.ScheduleDeletion(Action delete) => Storage.ScheduleDeletion(delete);
+
+    void IRoleHost.Send(RoleAddress to, IMessage message) => Group.Send(this, to, message);
+
+    /// <summary>The outcomes of a step are reported after all its other effects, because applications may call the core at once.</summary>
+    void IRoleHost.Tell(IOutcome outcome)
     {
-        var effects = _effects.Items;
-        for (var i = 0; i < effects.Count; i++)
-            Execute(effects[i]);
-        Hops = 0;
-        if (Node.TakeSpent() is > 0 and var spent)
-            Block(spent);
-        _effects.Clear();
-        if (Core is not null)
-            Group.Stepped(this);
-        while (_untold.TryDequeue(out var outcome))
+        if (_driver!.Effects.Items.Count > 0)
+            _untold.Enqueue(outcome);
+        else
             Tell(outcome);
     }
 
-    private void Run(Job job)
+    void IRoleHost.Run(Job job)
     {
         var random = Node.World.Random;
         Later(random.Between(1, random.Percent(3) ? LongJobDelay : ShortJobDelay), () =>
@@ -200,10 +204,37 @@ internal sealed class RoleHost : IRecipient
         });
     }
 
-    private void Remind(Reminder reminder)
+    void IRoleHost.Remind(Reminder reminder)
     {
         if (Node.World.Shell.Reminds)
             Later((long)reminder.Delay.TotalMicroseconds, () => Receive(Address, reminder.Message));
+    }
+
+    internal void Tell(IOutcome outcome)
+    {
+        Group.OnOutcome(this, outcome);
+        _tell(outcome);
+    }
+
+    private void Execute(RoleDriver driver)
+    {
+        for (var i = 0; i < driver.Effects.Items.Count; i++)
+        {
+            var effect = driver.Effects.Items[i];
+            if (effect.Kind == EffectKind.Save)
+                Group.Saving(this, effect.Snapshot!);
+            else if (effect.Kind == EffectKind.TellWhenDurable)
+                Expect?.Invoke(effect.Outcome!);
+        }
+
+        driver.Execute();
+        Hops = 0;
+        if (Node.TakeSpent() is > 0 and var spent)
+            Block(spent);
+        if (Core is not null)
+            Group.Stepped(this);
+        while (_untold.TryDequeue(out var outcome))
+            Tell(outcome);
     }
 
     private void Postpone(Queue<Action> mailbox, RoleAddress from, IMessage message, int hops) =>
@@ -231,43 +262,5 @@ internal sealed class RoleHost : IRecipient
             if (incarnation == Incarnation)
                 action();
         }));
-    }
-
-    private void Execute(Effect effect)
-    {
-        switch (effect.Kind)
-        {
-            case EffectKind.Persist:
-                Storage.Append(effect.Event!);
-                break;
-            case EffectKind.Save:
-                Group.Saving(this, effect.Snapshot!);
-                Storage.Save(effect.Snapshot!);
-                break;
-            case EffectKind.Offload:
-                Run((Job)effect.Message!);
-                break;
-            case EffectKind.Remind when effect.Message is Reminder reminder:
-                Remind(reminder);
-                break;
-            case EffectKind.Send:
-                Group.Send(this, effect.To, effect.Message!);
-                break;
-            case EffectKind.SendWhenDurable:
-                Storage.SendWhenDurable(effect.To, effect.Message!);
-                break;
-            case EffectKind.Tell:
-                _untold.Enqueue(effect.Outcome!);
-                break;
-            case EffectKind.TellWhenDurable:
-                Expect?.Invoke(effect.Outcome!);
-                if (Storage.IsIdle)
-                    _untold.Enqueue(effect.Outcome!);
-                else
-                    Storage.TellWhenDurable(effect.Outcome!);
-                break;
-            default:
-                throw new InvalidOperationException($"a role cannot {effect.Kind}");
-        }
     }
 }

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
@@ -15,11 +17,6 @@ internal class Shell
 
     /// <summary>Whether a role ends when a write has failed.</summary>
     public virtual bool StopsWhenAWriteFails => true;
-
-    /// <summary>
-    /// Whether the journal plugin is only called with events to write. An empty write throws, and a circuit breaker counts that.
-    /// </summary>
-    public virtual bool WritesOnlyEvents => true;
 
     /// <summary>Whether it accepts a message from outside the group that claims to come from inside.</summary>
     public virtual bool TrustsClaimedSender => false;
@@ -49,6 +46,10 @@ internal class Shell
             return true;
         }
     }
+
+    /// <summary>How a role's effects are carried out.</summary>
+    public virtual RoleDriver NewDriver(RoleHost host, IRole core, Backlog backlog, JournalSweeper sweeper) =>
+        new(host.Address, core, host, backlog, sweeper);
 
     /// <summary>How rows are read back.</summary>
     public virtual JournalReplay NewReplay() => new();

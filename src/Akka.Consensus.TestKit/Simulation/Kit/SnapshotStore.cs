@@ -9,7 +9,7 @@ internal sealed class SnapshotStore(RoleHost role)
     private const long Slowest = 20 * Schedule.Millisecond;
 
     private readonly World _world = role.Node.World;
-    private readonly Queue<Snapshot> _writing = new();
+    private Snapshot? _writing;
     private int _incarnation;
 
     /// <summary>The snapshot that a restart finds; null for none.</summary>
@@ -18,17 +18,23 @@ internal sealed class SnapshotStore(RoleHost role)
     /// <summary>Stores a snapshot, and notifies the role when it is durable.</summary>
     public void Save(Snapshot snapshot)
     {
-        _writing.Enqueue(snapshot);
-        if (_writing.Count == 1)
-            Write();
+        var incarnation = _incarnation;
+        _writing = snapshot;
+        _world.Schedule.At(_world.Schedule.Now + _world.Disks.Between(1, Slowest), new DiskWrite(role.Node, () =>
+        {
+            if (incarnation != _incarnation)
+                return;
+            _writing = null;
+            role.Receive(role.Address, new SnapshotSaved(snapshot.Index, TryKeep(snapshot)));
+        }));
     }
 
     /// <summary>The process died.</summary>
     public void Crash()
     {
-        if (_writing.TryPeek(out var under) && _world.Disks.Percent(50))
-            TryKeep(under);
-        _writing.Clear();
+        if (_writing is not null && _world.Disks.Percent(50))
+            TryKeep(_writing);
+        _writing = null;
         _incarnation++;
     }
 
@@ -50,21 +56,6 @@ internal sealed class SnapshotStore(RoleHost role)
             _ => snapshot with { Log = new Fingerprint(snapshot.Log.Value ^ (ulong)bit) },
         };
         return true;
-    }
-
-    private void Write()
-    {
-        var incarnation = _incarnation;
-        _world.Schedule.At(_world.Schedule.Now + _world.Disks.Between(1, Slowest), new DiskWrite(role.Node, () =>
-        {
-            if (incarnation != _incarnation)
-                return;
-            var snapshot = _writing.Dequeue();
-            var isDurable = TryKeep(snapshot);
-            if (_writing.Count > 0)
-                Write();
-            role.Receive(role.Address, new SnapshotSaved(snapshot.Index, isDurable));
-        }));
     }
 
     private bool TryKeep(Snapshot snapshot)

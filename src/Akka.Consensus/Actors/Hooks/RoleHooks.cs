@@ -33,6 +33,10 @@ internal class RoleHooks
     {
     }
 
+    /// <summary>Called when the role has found that its journal cannot be trusted.</summary>
+    /// <returns>Whether the process may continue, because the journal is not that of its own node.</returns>
+    public virtual bool TryAbandonJournal(Exception damage) => false;
+
     /// <summary>Called when the actor has stopped.</summary>
     public virtual void Stopped()
     {

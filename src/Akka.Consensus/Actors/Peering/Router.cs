@@ -39,11 +39,13 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     private long _followingSince = long.MaxValue;
 
+    public NodeId Node => self;
+
     /// <summary>This node's group. A node on a borrowed seat has its own.</summary>
-    public GroupIdentity Identity { private get; init; } = peers.Identity;
+    public GroupIdentity Identity { get; init; } = peers.Identity;
 
     /// <summary>Checks the messages for this node.</summary>
-    public Senders Senders { private get; init; } = peers.Senders;
+    public Senders Senders { get; init; } = peers.Senders;
 
     /// <summary>The present incarnation of this node's <see cref="Actors.Group"/>.</summary>
     public IActorRef? Group { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

@@ -20,7 +20,7 @@ internal sealed class OfflineJournal : UntypedPersistentActor
         (_read, _unwritten, _done) = (read, new Queue<IEvent>(appended), done);
         (PersistenceId, JournalPluginId, SnapshotPluginId) = RoleActor.PersistenceOf(group, role);
         var serializer = (SerializerWithStringManifest)Context.System.Serialization.FindSerializerForType(typeof(IEvent));
-        _journal = new RoleJournal(PersistenceId, JournalExtension.Get(Context.System).Store.Rows, serializer, Context.GetLogger());
+        _journal = new RoleJournal(PersistenceId, JournalExtension.Get(Context.System).Store, serializer, Context.GetLogger());
     }
 
     public override string PersistenceId { get; }
@@ -72,9 +72,7 @@ internal sealed class OfflineJournal : UntypedPersistentActor
         }
         else
         {
-            var row = _journal.Add(next, out var durable);
-            row.OnDurable = durable;
-            PersistAsync(row, _ => WriteNext());
+            PersistAsync(_journal.Add(next), _ => WriteNext());
         }
     }
 }

@@ -1,22 +1,20 @@
-using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Serialization;
 using Akka.Event;
-using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>
-/// Runs the roles of a <see cref="Loan"/> on one thread, and then releases its seat. Nothing is restarted after a failure: if the group
-/// still needs the seat, it is borrowed again.
+/// Runs a <see cref="RoleActor"/> for each role of a <see cref="Loan"/>, and then releases its seat. Nothing is restarted after a failure:
+/// if the group still needs the seat, it is borrowed again. It has a thread, because opening and releasing a seat wait for the database.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "Other threads may post after the end. The queue has no handle.")]
 internal sealed class BorrowedNode : ISeatUser
 {
     private readonly ExtendedActorSystem _system;
@@ -24,30 +22,33 @@ internal sealed class BorrowedNode : ISeatUser
     private readonly KeeperThread _keeper;
     private readonly Loan _loan;
     private readonly ILoggingAdapter _log;
-    private readonly GroupIdentity _identity;
     private readonly Router _router;
-    private readonly BlockingCollection<Action> _work = [];
-    private readonly List<IActorRef> _mailboxes = [];
+    private readonly Dictionary<Role, IActorRef> _roles = [];
+
+    // Completes when the first role stops, with the damage that it has found, if any.
+    private readonly TaskCompletionSource<Exception?> _stopped = new();
+    private Task<bool>? _handOver;
 
     /// <summary>Starts the node as soon as its journal may be read.</summary>
     public BorrowedNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper, Loan loan)
     {
         (_system, _consensus, _keeper, _loan, _log) = (system, consensus, keeper, loan, system.ConsensusLog("seat"));
-        _identity = new GroupIdentity(() => _log) { Format = consensus.Settings.Limits.Format };
+        var identity = new GroupIdentity(() => _log) { Format = consensus.Settings.Limits.Format };
         _router = new Router(Id, consensus.Peers, keeper.Hold)
         {
-            Identity = _identity,
-            Senders = new Senders(consensus.Peers, consensus.Settings) { Node = Id, Identity = _identity },
+            Identity = identity,
+            Senders = new Senders(consensus.Peers, consensus.Settings) { Node = Id, Identity = identity },
         };
         keeper.Attach(this);
         new Thread(Run) { IsBackground = true, Name = "akka.consensus.borrowed-seat" }.UnsafeStart();
     }
 
-    public NodeStatus Status => new(_system.Provider.DefaultAddress.ToString(), _identity.Membership);
+    public NodeStatus Status => new(_system.Provider.DefaultAddress.ToString(), _router.Identity.Membership);
 
     private NodeId Id => _loan.Seat.Id;
 
-    private bool IsProcessEnding => _consensus.Failed.IsCompleted || _system.WhenTerminated.IsCompleted;
+    private bool IsOver => _consensus.Failed.IsCompleted || _system.WhenTerminated.IsCompleted || _keeper.Hold.Lost.IsCompleted
+        || _keeper.Read(_ => _loan.TryEnd(HasHandedOver));
 
     public void Stepped()
     {
@@ -55,109 +56,131 @@ internal sealed class BorrowedNode : ISeatUser
 
     private void Run()
     {
-        BorrowedJournal? journal = null;
+        OpenJournal? journal = null;
         try
         {
-            while (!_keeper.Opened.Wait(_consensus.Settings.HeartbeatInterval))
-            {
-                if (IsOver(handOver: () => false))
-                    return;
-            }
+            if (!TryAwait(_keeper.Opened))
+                return;
+            var store = new SeatStore(_keeper);
+            journal = JournalExtension.Get(_system).OpenBorrowed(store);
 
-            Serve(journal = new BorrowedJournal(_system, _keeper, _log, _work.Add));
+            // The process's own seat reports an outage of the database.
+            store.ReportRetries(_ => { });
+            Serve(store, journal);
         }
         catch (Exception failure)
         {
-            Report(failure);
+            Report(failure.Message);
         }
         finally
         {
+            _stopped.TrySetResult(null);
             _consensus.Peers.Borrowed.Remove(Id, _router);
-            _mailboxes.ForEach(mailbox => mailbox.Tell(PoisonPill.Instance));
-            journal?.Close();
-            _keeper.Release();
+            foreach (var role in _roles.Values)
+                role.Tell(PoisonPill.Instance);
+            if (journal is null)
+                _keeper.Release();
+            else
+                JournalExtension.Get(_system).CloseBorrowed(journal);
         }
     }
 
-    private void Serve(BorrowedJournal journal)
+    private void Serve(SeatStore store, OpenJournal journal)
     {
-        var settings = _consensus.Settings;
-        var cores = new VoterCores(Id, Quorum.None, settings, _consensus.StateMachines, Random.Shared)
+        var cores = new VoterCores(Id, Quorum.None, _consensus.Settings, _consensus.StateMachines, Random.Shared)
         {
             HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
         };
-        var (acceptor, proposer) = (cores.NewAcceptor(), cores.NewProposer());
-        var (coordinator, votes) = (cores.NewCoordinator(), cores.NewCommitAcceptor());
+        Dictionary<Role, Func<IRole>> roles = new()
+        {
+            [Role.Acceptor] = cores.NewAcceptor,
 
-        // The process's own node reports the faults of a state machine.
-        var learner = cores.NewLearner((_, _) => { }, _ => { }).Role;
-        List<BorrowedRole> roles =
-        [
-            Host(Role.Acceptor, acceptor), Host(Role.Learner, learner), Host(Role.Proposer, proposer),
-            Host(Role.RegisterAcceptor, cores.NewRegisterAcceptor()), Host(Role.RegisterProposer, cores.NewRegisterProposer()),
-            Host(Role.RegisterLearner, cores.NewRegisterLearner()), Host(Role.CommitAcceptor, votes), Host(Role.Coordinator, coordinator),
-        ];
-        roles.ForEach(role => role.Recover());
+            // The process's own node reports the faults of a state machine.
+            [Role.Learner] = () => cores.NewLearner((_, _) => { }, _ => { }).Role,
+            [Role.Proposer] = cores.NewProposer,
+            [Role.RegisterAcceptor] = cores.NewRegisterAcceptor,
+            [Role.RegisterProposer] = cores.NewRegisterProposer,
+            [Role.RegisterLearner] = cores.NewRegisterLearner,
+            [Role.CommitAcceptor] = cores.NewCommitAcceptor,
+            [Role.Coordinator] = cores.NewCoordinator,
+        };
+        var loading = store.LoadAsync(roles.Keys.Select(role => RoleActor.PersistenceOf(_consensus.Settings.Group, role).Id));
+        if (!TryAwait(loading))
+            return;
+
+        // A role finds damage again, and describes it.
+        if (loading.Result is { } failure && JournalFailures.FindDamage(failure, store.IsDamage) is null)
+            throw failure;
         _consensus.Peers.Borrowed.Add(Id, _router);
-        roles.ForEach(role => role.Start(PublishMembership));
-        proposer.BeginStop(Clock.Now);
-        while (!IsOver(() => coordinator.TryLeave(Clock.Now) && votes.TryLeave(Clock.Now)))
+        foreach (var (role, newCore) in roles)
         {
-            roles.ForEach(role => role.Tick());
-            var tickAt = Clock.Now + settings.HeartbeatInterval;
-            while (tickAt - Clock.Now is { Ticks: > 0 } remaining && _work.TryTake(out var work, remaining))
-            {
-                work();
-                PublishMembership();
-            }
+            _roles[role] = _system.SystemActorOf(RoleActor.PropsOf(role, _ => Begin(newCore()), _consensus, _router, journal),
+                $"consensus-borrowed-{_loan.Seat.Name}-{RolePaths.NameOf(role)}-{Guid.NewGuid():N}");
         }
 
-        BorrowedRole Host(Role role, IRole core)
-        {
-            var inlet = _consensus.Peers.Routes.At(_system.Provider.DefaultAddress, role);
-            var host = new BorrowedRole(new RoleAddress(role, Id.Value), core, _consensus, journal, _router, inlet, _work.Add)
-            {
-                CountQueued = () => _work.Count,
-            };
-            _router.Add(role, StartMailbox(host));
-            return host;
-        }
-
-        void PublishMembership()
-        {
-            if (ReferenceEquals(_identity.Membership, acceptor.Membership) && _identity.Stamp is not null)
-                return;
-            _identity.Membership = acceptor.Membership;
-            _keeper.WakeUp();
-        }
+        // An actor whose constructor fails calls no hook.
+        if (!TryAwait(Task.WhenAny([_stopped.Task, .. _roles.Values.Select(role => role.WatchAsync())])))
+            return;
+        if (_stopped.Task is { IsCompleted: true, Result: { } damage })
+            _log.Error("The borrowed seat {0} cannot vote. {1}", _loan.Seat.Name, SeatDamage.Mark(_keeper, damage).Message);
+        else
+            Report("One of its roles has stopped.");
     }
 
-    private IActorRef StartMailbox(BorrowedRole role)
+    private RoleIncarnation Begin(IRole core) => new(core, new Hooks(this, core));
+
+    /// <returns>False if the loan ends first.</returns>
+    private bool TryAwait(Task task)
     {
-        var props = Props.Create(() => new Mailbox(role, _work)).WithDeploy(Deploy.Local).WithDispatcher("akka.consensus.dispatcher");
-        _mailboxes.Add(_system.SystemActorOf(props, $"consensus-borrowed-{Guid.NewGuid():N}"));
-        return _mailboxes[^1];
+        while (Task.WaitAny([task], _consensus.Settings.HeartbeatInterval) < 0)
+        {
+            if (IsOver)
+                return false;
+        }
+
+        return true;
     }
 
-    private bool IsOver(Func<bool> handOver) =>
-        IsProcessEnding || _keeper.Hold.Lost.IsCompleted || _keeper.Read(_ => _loan.TryEnd(handOver));
+    private bool HasHandedOver()
+    {
+        return (_handOver ??= HandOverAsync()) is { IsCompletedSuccessfully: true, Result: true };
 
-    private void Report(Exception failure)
+        async Task<bool> HandOverAsync() =>
+            await RunAsync(Role.Coordinator).ConfigureAwait(false) && await RunAsync(Role.CommitAcceptor).ConfigureAwait(false);
+
+        Task<bool> RunAsync(Role role) => new TransactionHandOver(role).RunAsync(_roles[role], () => !_stopped.Task.IsCompleted);
+    }
+
+    private void Report(string failure)
     {
         var seat = _loan.Seat.Name;
-        if (failure is JournalCorruptException or AmnesiaException)
-            _log.Error("The borrowed seat {0} cannot vote. {1}", seat, SeatDamage.Mark(_keeper, failure).Message);
-        else if (!IsOver(handOver: () => false))
-            _log.Warning("The borrowed seat {0} is released after a failure, and borrowed again if necessary. {1}", seat, failure.Message);
+        if (!IsOver && !Watchdog.IsShuttingDown(_system))
+            _log.Warning("The borrowed seat {0} is released after a failure, and borrowed again if necessary. {1}", seat, failure);
     }
 
-    /// <summary>Takes the messages for one role. Its <see cref="Backlog"/> decides which of them may be dropped.</summary>
-    private sealed class Mailbox : ReceiveActor
+    private sealed class Hooks(BorrowedNode node, IRole core) : RoleHooks
     {
-        public Mailbox(BorrowedRole role, BlockingCollection<Action> work) => Receive<Packet>(packet =>
+        public override void Started()
         {
-            var sender = Sender;
-            work.Add(() => role.Receive(packet, sender));
-        });
+            (core as AdministeredLeader)?.BeginStop(Clock.Now);
+            AfterStep();
+        }
+
+        public override void AfterStep()
+        {
+            var identity = node._router.Identity;
+            if (core is not Acceptor acceptor || (ReferenceEquals(identity.Membership, acceptor.Membership) && identity.Stamp is not null))
+                return;
+            identity.Membership = acceptor.Membership;
+            node._keeper.WakeUp();
+        }
+
+        public override bool TryAbandonJournal(Exception damage)
+        {
+            node._stopped.TrySetResult(damage);
+            return true;
+        }
+
+        public override void Stopped() => node._stopped.TrySetResult(null);
     }
 }

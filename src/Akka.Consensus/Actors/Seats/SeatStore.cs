@@ -7,12 +7,12 @@ using Akka.Event;
 namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>The journal and the snapshots of a seat. No role may use them before <see cref="KeeperThread.Opened"/> (rule 2).</summary>
-internal sealed class SeatStore : IJournalStore, IJournalRows
+internal sealed class SeatStore : IJournalStore
 {
     private static readonly TimeSpan HoldInterval = TimeSpan.FromSeconds(1);
 
     private readonly Seat _seat;
-    private readonly SeatRows _rows;
+    private readonly SeatJournalTable _table;
     private readonly StatementRunner _runner;
 
     public SeatStore(KeeperThread keeper)
@@ -20,7 +20,7 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
         (Keeper, _seat) = (keeper, keeper.Chosen.Result);
         var events = keeper.Plugins.OpenEvents(IJournalTable.ThreadName);
         _runner = keeper.RunnerFor(events);
-        _rows = new SeatRows(events, keeper, _seat);
+        _table = new SeatJournalTable(events, keeper, _seat);
     }
 
     public KeeperThread Keeper { get; }
@@ -30,12 +30,10 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
     /// <summary>Only in memory. A file would refuse a restored database, and would miss what other hosts have written.</summary>
     public HighWaterMark Mark { get; } = HighWaterMark.InMemory();
 
-    public IJournalRows Rows => this;
-
     public string? Notice => null;
 
     /// <summary>Includes a loss of rows only if it was not repaired.</summary>
-    public string? Problem => _rows.Problem ?? Keeper.Problem
+    public string? Problem => _table.Problem ?? Keeper.Problem
         ?? (Keeper.Read(holder => holder.View.Table.Loss) is { RolledBackIn: > 0 } ? Keeper.RecordedLoss : null);
 
     public JournalHold Hold => Keeper.Hold;
@@ -48,21 +46,26 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
     /// <param name="log">Gets a failure.</param>
     public void DeleteFormer(IEnumerable<string> persistenceIds, ILoggingAdapter log)
     {
-        var ids = new Queue<string>(persistenceIds.SelectMany(id => (string[])[id, PieceRange.IdOf(id)]));
+        var ids = new Queue<string>(StreamsOf(persistenceIds));
         var isFirstHolder = Keeper.Opened.Result.TakenIn == _seat.CreatedIn;
         if (isFirstHolder)
             DeleteFormerSnapshots(ids, log);
-        _rows.Thread.Post(() => DeleteFormerRows(ids, log));
+        _table.Thread.Post(() => DeleteFormerRows(ids, log));
     }
 
-    public void ReportRetries(Action<string> report) => _rows.Retrying = problem =>
+    /// <summary>Reads all rows of the roles from the database. Their first replay would do that, but Akka limits its time.</summary>
+    /// <returns>The failure; null if there was none.</returns>
+    public Task<Exception?> LoadAsync(IEnumerable<string> persistenceIds) =>
+        _table.Thread.RunAsync(() => _table.Thread.Try(() => StreamsOf(persistenceIds).ForEach(id => _table.Highest(id))));
+
+    public void ReportRetries(Action<string> report) => _table.Retrying = problem =>
     {
         // After the loss of the seat, no attempt can succeed, and that loss has its own message.
         if (!Hold.Lost.IsCompleted)
             report(problem);
     };
 
-    public IJournalTable OpenTable(ExtendedActorSystem system) => new PluginJournalTable(_rows, Keeper.Plugins.Format);
+    public IJournalTable OpenTable(ExtendedActorSystem system) => _table;
 
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SeatSnapshotTable(Keeper, _seat, _runner, system);
 
@@ -73,6 +76,8 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
         Keeper.Release();
         Mark.Dispose();
     }
+
+    private static List<string> StreamsOf(IEnumerable<string> ids) => [.. ids.SelectMany(id => (string[])[id, PieceRange.IdOf(id)])];
 
     private void DeleteFormerSnapshots(IEnumerable<string> ids, ILoggingAdapter log)
     {
@@ -100,9 +105,9 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
             return;
         }
 
-        var failure = _rows.Thread.Try(() =>
+        var failure = _table.Thread.Try(() =>
         {
-            if (!_rows.Former.TryStep(ids.Peek()))
+            if (!_table.Former.TryStep(ids.Peek()))
                 ids.Dequeue();
         });
         if (failure is null)
@@ -110,6 +115,6 @@ internal sealed class SeatStore : IJournalStore, IJournalRows
         else if (failure is not ObjectDisposedException)
             log.Info("The rows of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
 
-        void PostNext() => _rows.Thread.Post(() => DeleteFormerRows(ids, log));
+        void PostNext() => _table.Thread.Post(() => DeleteFormerRows(ids, log));
     }
 }

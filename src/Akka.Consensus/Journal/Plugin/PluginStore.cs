@@ -13,7 +13,7 @@ namespace Akka.Consensus.Journal.Plugin;
 /// A plugin offers no lock, so the directory's lock keeps out a second process. That is enough only if no other directory can use the
 /// rows. Therefore the directory has a random id, and the voter's first row in the plugin names it.
 /// </remarks>
-internal sealed class PluginStore : IJournalStore, IJournalRows
+internal sealed class PluginStore : IJournalStore
 {
     /// <summary>The file in the data directory that contains the directory's id.</summary>
     public const string OwnerFile = "journal.owner";
@@ -22,7 +22,6 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     private readonly PluginOwner _owner;
     private readonly PluginEvents _events;
     private readonly DirectTable? _direct;
-    private readonly VoterRows _rows;
     private readonly PluginSnapshots _latest;
     private readonly PluginJournalTable _journal;
     private readonly PluginSnapshotTable _snapshots;
@@ -55,8 +54,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
             Interceptor = system.Settings.Setup.Get<StatementInterceptor>().Value,
         };
         _owner = new PluginOwner(events, format, directory.Path);
-        _rows = new VoterRows(events, runner, journal);
-        _journal = new PluginJournalTable(_rows, format);
+        _journal = new VoterJournalTable(events, runner, journal, format);
         _snapshots = new PluginSnapshotTable(_latest, system, format, _owner.Upgrade);
 
         PluginDatabase DatabaseOf(string id) => PluginDatabase.Of(config.GetConfig(id), system.Settings.Setup);
@@ -84,13 +82,11 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
 
     public HighWaterMark Mark { get; }
 
-    public IJournalRows Rows => this;
-
     public string? Notice => _group?.Notice;
 
     public bool HasFormerJournal => _group is { HasExisted: true };
 
-    public string? Problem => _rows.Problem;
+    public string? Problem => _journal.Problem;
 
     public JournalHold Hold => _directory.Hold;
 
@@ -142,7 +138,7 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         }
     }
 
-    public void ReportRetries(Action<string> report) => _rows.Retrying = report;
+    public void ReportRetries(Action<string> report) => _journal.Retrying = report;
 
     public IJournalTable OpenTable(ExtendedActorSystem system) => _journal;
 

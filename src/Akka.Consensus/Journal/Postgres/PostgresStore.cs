@@ -10,7 +10,7 @@ namespace Akka.Consensus.Journal.Postgres;
 /// Makes the same checks as the embedded store: the rows' chain of checksums, the high-water mark, and the journal's owner. The server
 /// checks its pages itself.
 /// </remarks>
-internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
+internal sealed class PostgresStore : ISqlSnapshots
 {
     private readonly PostgresDatabase _database;
     private readonly JournalDirectory _directory;
@@ -31,8 +31,6 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
     public string Name { get; }
 
     public HighWaterMark Mark { get; }
-
-    public IJournalRows Rows => this;
 
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) =>
         new PostgresSnapshotTable(new SqlSnapshotTable(system, this), _snapshotCommits);

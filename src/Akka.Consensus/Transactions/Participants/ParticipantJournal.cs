@@ -1,5 +1,5 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Support;
 using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;

@@ -19,7 +19,7 @@ internal sealed class LogSubject : Subject
     [
         // P5 and M1 are checked where votes are counted. Each liveness rule is checked by the class that requires it.
         .. LogChecks.All(LogCluster.New(new RunRequest(1), LogCores.Correct).Watch).Where(c => c is not LogProbes).Select(c => c.Id),
-        "P5", "M1", DurableAcceptor.Id, "B3", "invariant", "journal", "restart", "D1",
+        "P5", "M1", DurableAcceptor.Id, "B3", "invariant", "journal", "D1",
         .. new[]
         {
             Recovery.Leader, Recovery.NothingPending, Recovery.FewBallots, Recovery.Answers, Recovery.EqualReplicas,

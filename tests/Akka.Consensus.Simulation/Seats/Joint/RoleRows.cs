@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
@@ -15,8 +16,9 @@ internal sealed class RoleRows : IRoleStorage
 
     private readonly SeatStorage _storage;
     private readonly SeatProcess _process;
-    private readonly Queue<Pending> _pending = new();
-    private readonly List<IEvent> _recovered = [];
+    private readonly Queue<(IEvent Event, byte[] Row)> _pending = new();
+    private readonly List<(long Number, IEvent? Event)> _recovered = [];
+    private Snapshot? _snapshot;
     private RowChain? _chain;
     private JournalSweeper? _sweeper;
 
@@ -25,9 +27,6 @@ internal sealed class RoleRows : IRoleStorage
         (_storage, _process, Role, Stream) = (storage, process, role, $"{process.Holder.Seat!.Prefix}{role.Address.Role}");
         role.Storage = this;
     }
-
-    /// <summary>An event with its row, or an action that waits for the events before it.</summary>
-    private readonly record struct Pending(IEvent? Event, byte[]? Row = null, Action? Deferred = null);
 
     public RoleHost Role { get; }
 
@@ -47,20 +46,12 @@ internal sealed class RoleRows : IRoleStorage
     public bool TryRead(Snapshot? snapshot)
     {
         _chain = new RowChain("the database", Stream, Shell.Serializer);
-        _sweeper = new JournalSweeper(Delete);
+        _snapshot = snapshot;
         _recovered.Clear();
-        if (snapshot is not null)
-            _recovered.Add(snapshot);
         try
         {
             foreach (var (_, number, row) in _process.Journal.Rows.Read(Stream, Base + 1, long.MaxValue))
-            {
-                var change = _chain.Read(new StoredRow(row), number - Base);
-                _sweeper.Recovered(number - Base, change is ICheckpoint);
-                if (change is not null)
-                    _recovered.Add(change);
-            }
-
+                _recovered.Add((number - Base, _chain.Read(new StoredRow(row), number - Base)));
             _chain.Complete();
         }
         catch (JournalException refusal)
@@ -72,56 +63,56 @@ internal sealed class RoleRows : IRoleStorage
             return Refuse($"It cannot read row {_process.LastOf(Stream)} of {Stream}.");
 
         // The observers have not yet seen the rows whose writer never learned that they were stored.
-        _recovered.ForEach(change => Role.Group.Observers.BecameDurable(Role, change));
-        _sweeper.Start();
+        foreach (var change in _recovered.Select(row => row.Event).Prepend(snapshot).OfType<IEvent>())
+            Role.Group.Observers.BecameDurable(Role, change);
         return true;
     }
 
-    public IEnumerable<IEvent> Recover() => _recovered;
+    public JournalSweeper NewSweeper() => _sweeper = new JournalSweeper(Delete);
+
+    public void Replay(RoleDriver driver)
+    {
+        if (_snapshot is not null)
+            driver.Recover(_snapshot);
+        _recovered.ForEach(row => driver.Recover(row.Number, row.Event));
+    }
 
     public void Append(IEvent change)
     {
-        _pending.Enqueue(new Pending(change, _chain!.Add(change).Bytes));
+        _pending.Enqueue((change, _chain!.Add(change).Bytes));
         _storage.WakeUp();
     }
 
     public void Save(Snapshot snapshot) => _storage.Save(Role, snapshot);
 
-    public void SendWhenDurable(RoleAddress to, IMessage message)
+    public void ScheduleDeletion(Action delete)
     {
-        if (IsIdle)
-            Role.Group.Send(Role, to, message);
-        else
-            _pending.Enqueue(new Pending(null, Deferred: () => Role.Group.Send(Role, to, message)));
+        var incarnation = Role.Incarnation;
+        _process.After(_process.World.Disks.Between(1, LongestDeleteDelay), () =>
+        {
+            if (Role.Incarnation == incarnation)
+                delete();
+        });
     }
-
-    public void TellWhenDurable(IOutcome outcome) => _pending.Enqueue(new Pending(null, Deferred: () => Role.Tell(outcome)));
 
     public int Crash()
     {
-        var lost = _pending.Count(pending => pending.Event is not null);
+        var lost = _pending.Count;
         _pending.Clear();
         (_chain, _sweeper, DeleteUpTo) = (null, null, null);
         return lost;
     }
 
     /// <summary>All rows that wait.</summary>
-    public RowBatch NextBatch() => new(Stream, _process.LastOf(Stream) + 1, [.. _pending.Select(pending => pending.Row).OfType<byte[]>()]);
+    public RowBatch NextBatch() => new(Stream, _process.LastOf(Stream) + 1, [.. _pending.Select(pending => pending.Row)]);
 
     /// <summary>A batch counts, so the messages that have waited for it may leave.</summary>
     public void Written(RowBatch batch)
     {
-        var number = batch.First;
-        while (_pending.TryPeek(out var next) && (next.Event is null || number <= batch.Last))
+        for (var number = batch.First; number <= batch.Last && _pending.TryDequeue(out var next); number++)
         {
-            _pending.Dequeue();
-            next.Deferred?.Invoke();
-            if (next.Event is null)
-                continue;
             Role.Group.Stored(Role, next.Event);
-            if (next.Event is ICheckpoint)
-                SweepLater(upTo: number - Base - 1);
-            number++;
+            Role.Written(number - Base, next.Event);
         }
     }
 
@@ -140,16 +131,6 @@ internal sealed class RoleRows : IRoleStorage
         if (!_process.World.IsExcused(Excuse.HolderStoppedBeforeItsRepair, _process.Replicas.Checker.MayLoseVotes))
             throw new ViolationException("journal", $"{_process.Name} refuses a journal that has lost no row. {reason}");
         return false;
-    }
-
-    private void SweepLater(long upTo)
-    {
-        var incarnation = Role.Incarnation;
-        _process.After(_process.World.Disks.Between(1, LongestDeleteDelay), () =>
-        {
-            if (Role.Incarnation == incarnation)
-                _sweeper!.SweepUpTo(upTo);
-        });
     }
 
     private void Delete(long upTo)

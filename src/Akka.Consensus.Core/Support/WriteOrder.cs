@@ -1,4 +1,4 @@
-namespace Akka.Consensus.Actors;
+namespace Akka.Consensus.Core.Support;
 
 /// <summary>
 /// Delays actions until all events persisted before them are durable. Runs an action at once if no write is pending. Not thread-safe; each

@@ -1,9 +1,7 @@
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Serialization;
 
-namespace Akka.Consensus.Actors;
+namespace Akka.Consensus.Core.Driver;
 
 /// <summary>
 /// Decides which messages an overloaded role drops: during recovery, while its journal hangs, or when it is too slow. An actor's mailbox,
@@ -28,9 +26,9 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
     /// <summary>An event is durable.</summary>
     public void Done() => _unwritten--;
 
-    /// <summary>An outgoing message starts waiting for the journal.</summary>
+    /// <summary>A message, or an outcome (null), starts waiting for the journal.</summary>
     /// <returns>False if it must be dropped instead.</returns>
-    public bool TryDefer(IMessage message)
+    public bool TryDefer(IMessage? message)
     {
         if (!IsPeriodic(message))
             _unwritten++;
@@ -41,8 +39,8 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
         return true;
     }
 
-    /// <summary>An outgoing message has stopped waiting.</summary>
-    public void Done(IMessage message)
+    /// <summary>A message or an outcome has stopped waiting.</summary>
+    public void Done(IMessage? message)
     {
         if (IsPeriodic(message))
             _periodic--;
@@ -51,18 +49,19 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
     }
 
     /// <summary>Whether to drop a message.</summary>
-    /// <param name="packet">The message.</param>
+    /// <param name="from">Its sender.</param>
+    /// <param name="message">The message.</param>
     /// <param name="isRecovering">
     /// Whether the role is still replaying its journal. After that it asks again for everything it missed, also from its own node.
     /// </param>
-    public bool ShouldDrop(Packet packet, bool isRecovering)
+    public bool ShouldDrop(RoleAddress from, IMessage message, bool isRecovering)
     {
         if (isRecovering)
             return ++_stashed > limit;
-        var isOfApplication = packet.Message is ClientMessage || packet.From.Role is Role.Client or Role.Participant;
-        if (!isOfApplication && packet.From.Node == self)
+        var isOfApplication = message is ClientMessage || from.Role is Role.Client or Role.Participant;
+        if (!isOfApplication && from.Node == self)
             return false;
-        var mayNeedJournal = packet.Message is not GetAcceptedBallot;
+        var mayNeedJournal = message is not GetAcceptedBallot;
         return (IsJournalBehind && mayNeedJournal) || (isOfApplication && waiting() >= limit);
     }
 
@@ -70,5 +69,5 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
     /// Each tick causes these again, so they pile up for as long as a disk hangs. They have a limit of their own, because the role must
     /// keep running: it keeps the sessions alive.
     /// </summary>
-    private static bool IsPeriodic(IMessage message) => message is Prepare or Promise or Accepted or HeartbeatReply;
+    private static bool IsPeriodic(IMessage? message) => message is Prepare or Promise or Accepted or HeartbeatReply;
 }

@@ -1,0 +1,32 @@
+using Akka.Actor;
+
+namespace Akka.Consensus.Journal;
+
+/// <summary>The store of one node with its tables, as the two plugins use it.</summary>
+/// <param name="system">Has the serializers.</param>
+/// <param name="store">The store, which is disposed with this object.</param>
+/// <param name="prefix">Precedes the persistence ids of the node's roles in Akka, but not in the store.</param>
+internal sealed class OpenJournal(ExtendedActorSystem system, IJournalStore store, string prefix) : IDisposable
+{
+    public IJournalStore Store => store;
+
+    public string Prefix => prefix;
+
+    public IJournalTable Table { get; } = store.OpenTable(system);
+
+    /// <summary>Has its own thread, so that a large snapshot delays no vote.</summary>
+    public ISnapshotTable Snapshots { get; } = store.OpenSnapshotTable(system);
+
+    /// <summary>Only for the journal plugin's actor.</summary>
+    public JournalWriter Writer => field ??= new JournalWriter(Table, prefix);
+
+    /// <summary>The persistence id under which a role's rows are stored.</summary>
+    public string StoredId(string persistenceId) => persistenceId[prefix.Length..];
+
+    public void Dispose()
+    {
+        Table.Thread.Close();
+        Snapshots.Thread.Close();
+        store.Dispose();
+    }
+}
