@@ -27,8 +27,7 @@ internal abstract class DatabaseJournal(CommitTimes commits)
         for (var isRetry = false; (outcome.Failure ??= Refusal) is null; isRetry = true)
         {
             var attempt = new Outcome();
-            foreach (var statement in Attempt(batches, isRetry, attempt, outcome))
-                yield return statement;
+            yield return new Subprocedure(Attempt(batches, isRetry, attempt, outcome));
             if ((Obstacle = attempt.Failure) is null)
                 break;
             yield return new Pause(RetryInterval);
@@ -52,7 +51,8 @@ internal abstract class DatabaseJournal(CommitTimes commits)
         var isDurable = !isRetry;
         foreach (var batch in batches)
         {
-            foreach (var statement in attempt.Sequence(_ => Prepare(isRetry, attempt), _ => Store(batch, isRetry, attempt, outcome)))
+            var steps = attempt.Sequence(_ => Prepare(isRetry, attempt), _ => Store(batch, isRetry, attempt, outcome));
+            foreach (var statement in Subprocedure.Expand(steps))
             {
                 yield return statement;
                 isDurable &= statement is not InsertRows || statement.Duration < commits.QuickInsert;
@@ -62,8 +62,7 @@ internal abstract class DatabaseJournal(CommitTimes commits)
                 yield break;
         }
 
-        foreach (var statement in Confirm(batches, isDurable, attempt))
-            yield return statement;
+        yield return new Subprocedure(Confirm(batches, isDurable, attempt));
     }
 
     private static IEnumerable<Statement> Store(RowBatch batch, bool mayBeStored, Outcome attempt, Outcome outcome)

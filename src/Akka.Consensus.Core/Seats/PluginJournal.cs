@@ -27,8 +27,7 @@ internal sealed class PluginJournal(CommitTimes commits, bool showsCancelledComm
     {
         if (highest <= _counted.GetValueOrDefault(stream))
             yield break;
-        foreach (var statement in Commit([], Commits.Update(stream, highest), outcome))
-            yield return statement;
+        yield return new Subprocedure(Commit([], Commits.Update(stream, highest), outcome));
         if (!outcome.HasFailed)
             _counted[stream] = highest;
     }
@@ -49,8 +48,8 @@ internal sealed class PluginJournal(CommitTimes commits, bool showsCancelledComm
     protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt)
     {
         var update = Commits.Update(batches[^1].Stream, batches[^1].Last);
-        foreach (var statement in isDurable && _hasStandby == false ? [] : Commit([.. batches.Select(RowRange.Of)], update, attempt))
-            yield return statement;
+        if (!isDurable || _hasStandby != false)
+            yield return new Subprocedure(Commit([.. batches.Select(RowRange.Of)], update, attempt));
         foreach (var batch in attempt.HasFailed ? [] : batches)
             _counted[batch.Stream] = batch.Last;
     }

@@ -3,7 +3,7 @@ namespace Akka.Consensus.Core.Seats;
 /// <summary>A procedure in progress. It gives each statement the times on which holds and waits are based. Not thread-safe.</summary>
 internal sealed class ProcedureRun(IEnumerable<Statement> procedure) : IDisposable
 {
-    private readonly IEnumerator<Statement> _steps = procedure.GetEnumerator();
+    private readonly IEnumerator<Statement> _steps = Subprocedure.Expand(procedure).GetEnumerator();
     private Statement? _pending;
 
     /// <summary>Begins the procedure, or continues it after the last statement has got its result.</summary>

@@ -70,9 +70,8 @@ internal class RowRepair(SeatSettings settings, SeatView view)
         var (rows, snapshots, begunIn) = (Journal.Whole(), Snapshots.Whole(), view.Table.Number);
         var older = rows.ConvertAll(range => new RowRange(range.Stream, 1, range.Last));
         _auditAt = view.Now + settings.Patience;
-        foreach (var statement in outcome.Sequence(_ => rows.Count == 0 ? [] : verify([.. rows, .. older], outcome),
-            _ => CountSnapshots(snapshots, outcome), _ => IsSuspect(rows) ? Compare(outcome) : []))
-            yield return statement;
+        yield return new Subprocedure(outcome.Sequence(_ => rows.Count == 0 ? [] : verify([.. rows, .. older], outcome),
+            _ => CountSnapshots(snapshots, outcome), _ => IsSuspect(rows) ? Compare(outcome) : []));
         if (outcome.HasFailed)
             yield break;
 
@@ -131,10 +130,7 @@ internal class RowRepair(SeatSettings settings, SeatView view)
         }
 
         foreach (var range in Journal.Whole())
-        {
-            foreach (var statement in Rewrite(Journal.Read(range.Stream, range.First, range.Last), verify, outcome))
-                yield return statement;
-        }
+            yield return new Subprocedure(Rewrite(Journal.Read(range.Stream, range.First, range.Last), verify, outcome));
     }
 
     private static bool IsOneBatch(List<Row> rows) => rows.Count == 1 || (rows.Count <= MaxBatchRows
@@ -146,8 +142,7 @@ internal class RowRepair(SeatSettings settings, SeatView view)
         if (outcome.HasFailed || rows.Count == 0)
             yield break;
         var range = new RowRange(rows[0].Stream, rows[0].Number, rows[^1].Number);
-        foreach (var statement in verify([range], outcome))
-            yield return statement;
+        yield return new Subprocedure(verify([range], outcome));
         if (outcome.HasFailed || range.Count >= rows.Count || range.Trimmed == range.Last)
             yield break;
         if (range.Highest == 0 && IsOneBatch(rows))
@@ -159,8 +154,7 @@ internal class RowRepair(SeatSettings settings, SeatView view)
         }
 
         var half = rows.Count / 2;
-        foreach (var statement in Rewrite(rows[..half], verify, outcome).Concat(Rewrite(rows[half..], verify, outcome)))
-            yield return statement;
+        yield return new Subprocedure(Rewrite(rows[..half], verify, outcome).Concat(Rewrite(rows[half..], verify, outcome)));
     }
 
     /// <summary>Only a database that has lost rows can have others in their place.</summary>

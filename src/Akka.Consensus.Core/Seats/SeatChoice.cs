@@ -80,8 +80,7 @@ internal class SeatChoice(long process, SeatSettings settings, SeatView view)
             yield break;
         var streams = seat.IsRemoved ? settings.TransactionStreams : [settings.LogStream];
         RowRange[] ranges = [.. streams.Select(stream => RowRange.After(seat.Prefix + stream, seat.RowBase))];
-        foreach (var statement in view.Verify(ranges, outcome))
-            yield return statement;
+        yield return new Subprocedure(view.Verify(ranges, outcome));
         if (!outcome.HasFailed)
             _hasRows[KeyOf(seat)] = Array.Exists(ranges, range => range.Highest > 0);
     }

@@ -148,8 +148,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
         // The first step only reads, so that the keeper can look for exited holders before a seat is chosen.
         var steps = view.HasRead ? outcome.Sequence(Refresh, Inspect, ChangeIfDue, RewriteIfDue) : outcome.Sequence(Refresh, Inspect);
-        foreach (var statement in steps.Concat(RestoreTable(outcome)))
-            yield return statement;
+        yield return new Subprocedure(steps.Concat(RestoreTable(outcome)));
         EndIfRefused();
         Failure = outcome.Failure;
     }
@@ -158,8 +157,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     /// <inheritdoc cref="SeatView.Verify" path="/param"/>
     public IEnumerable<Statement> Confirm(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
     {
-        foreach (var statement in Verify(ranges, outcome, own))
-            yield return statement;
+        yield return new Subprocedure(Verify(ranges, outcome, own));
         if (Phase != SeatPhase.Held)
             outcome.Failure = Loss ?? "This process does not hold its seat.";
     }
@@ -169,8 +167,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         EndBeforeRelease();
         Loans.EndAll();
-        foreach (var statement in Right.MustNotWrite ? [] : view.Verify([], outcome))
-            yield return statement;
+        if (!Right.MustNotWrite)
+            yield return new Subprocedure(view.Verify([], outcome));
         if (view.Setback is not null)
             Right.GiveWay(_openedIn is null ? null : Seat, _heldUntil);
         if (Right.MustNotWrite)
@@ -178,8 +176,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
         var left = Left(view.Table, farewell);
         if (outcome.HasFailed || ReferenceEquals(left, view.Table))
             yield break;
-        foreach (var statement in Writer.Change(HasOutlived || Right.HasGivenWay ? left : left.With(Node.Membership), outcome))
-            yield return statement;
+        yield return new Subprocedure(Writer.Change(HasOutlived || Right.HasGivenWay ? left : left.With(Node.Membership), outcome));
         if (view.Table.Loss?.NoticedIn == left.Loss?.NoticedIn)
             Right.OwedReport = null;
         var isHeld = view.Table.Seats.Any(seat => Borrowed is null ? seat.Holder == process : IsOwn(seat));
@@ -240,19 +237,18 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         var tails = repair.Journal.Tails();
         var isDue = view.IsDueAt(view.Now + Interval);
-        foreach (var statement in isDue ? [] : view.Poll(tails, outcome))
-            yield return statement;
+        if (!isDue)
+            yield return new Subprocedure(view.Poll(tails, outcome));
         isDue = isDue || view.IsDueAt(view.Now) || tails.Exists(repair.Journal.Lacks);
-        foreach (var statement in isDue && !outcome.HasFailed ? Verify([], outcome) : [])
-            yield return statement;
+        if (isDue && !outcome.HasFailed)
+            yield return new Subprocedure(Verify([], outcome));
     }
 
     /// <summary>The phase and the hold follow only what the primary has confirmed.</summary>
     private IEnumerable<Statement> Verify(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
     {
         var tails = repair.Journal.Tails();
-        foreach (var statement in view.Verify([.. tails, .. ranges], outcome, own ?? OwnRow()))
-            yield return statement;
+        yield return new Subprocedure(view.Verify([.. tails, .. ranges], outcome, own ?? OwnRow()));
         if (view.Loss is { } loss)
             End($"{loss} Restart all replicas.");
         if (outcome.HasFailed)
@@ -294,10 +290,9 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     private IEnumerable<Statement> RestoreTable(Outcome outcome)
     {
-        foreach (var statement in AsRepair(Writer.Restore(() => MayRestoreTable ? losses.Restore(Node) : null, outcome)))
-            yield return statement;
-        foreach (var statement in MayRestoreTable ? [] : Right.WatchRestore(HeldUntil))
-            yield return statement;
+        yield return new Subprocedure(AsRepair(Writer.Restore(() => MayRestoreTable ? losses.Restore(Node) : null, outcome)));
+        if (!MayRestoreTable)
+            yield return new Subprocedure(Right.WatchRestore(HeldUntil));
     }
 
     private IEnumerable<Statement> ChangeIfDue(Outcome outcome) => Writer.Change(Decide(), outcome);

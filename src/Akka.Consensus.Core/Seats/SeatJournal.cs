@@ -37,8 +37,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         while (page.Rows.Count > 0);
 
         var range = RowRange.After(stream, known);
-        foreach (var statement in ConfirmReplay(range, found, outcome))
-            yield return statement;
+        yield return new Subprocedure(ConfirmReplay(range, found, outcome));
         if (outcome.HasFailed)
             yield break;
         if (found.Count == 0 && Math.Max(known, range.Highest) == holder.Seat.RowBase && holder.EndIfLogIsLost(stream))
@@ -55,8 +54,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
     public override IEnumerable<Statement> Write(IReadOnlyList<RowBatch> batches, Outcome outcome)
     {
         RequireSeat();
-        foreach (var statement in Limit(base.Write(batches, outcome)))
-            yield return statement;
+        yield return new Subprocedure(Limit(base.Write(batches, outcome)));
         if (outcome.HasFailed)
             _loaded.ExceptWith(batches.Select(batch => batch.Stream));
         else
@@ -104,8 +102,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         yield return store;
         if (outcome.Fails(store))
             yield break;
-        foreach (var statement in outcome.Sequence(_ => CommitSnapshot(store, pieces, outcome), ConfirmSnapshot))
-            yield return statement;
+        yield return new Subprocedure(outcome.Sequence(_ => CommitSnapshot(store, pieces, outcome), ConfirmSnapshot));
         if (outcome.HasFailed)
             yield break;
         holder.Repair.Snapshots.Replace([.. pieces, new Row(stream, store.Number, content)]);
@@ -135,8 +132,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         }
 
         List<RowRange> written = [.. batches.Select(RowRange.Of)];
-        foreach (var statement in Verify(written, attempt, Commits.Update(batches[^1].Stream, batches[^1].Last)))
-            yield return statement;
+        yield return new Subprocedure(Verify(written, attempt, Commits.Update(batches[^1].Stream, batches[^1].Last)));
         if (!attempt.HasFailed && !written.Zip(batches).All(of => IsStored(of.First, of.Second.Rows.Count)))
             attempt.Failure = NotOnThePrimary;
     }
@@ -152,8 +148,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
     /// <summary>Rule 9. The rows may have come from a standby that lags, or from a commit that was cancelled.</summary>
     protected virtual IEnumerable<Statement> ConfirmReplay(RowRange range, List<Row> found, Outcome outcome)
     {
-        foreach (var statement in Verify([range], outcome))
-            yield return statement;
+        yield return new Subprocedure(Verify([range], outcome));
         var highest = Math.Max(range.Trimmed, found.Count == 0 ? 0 : found[^1].Number);
         if (!outcome.HasFailed && (range.Count != found.Count || range.Highest != highest))
             outcome.Failure = StandbyLags;
@@ -172,8 +167,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
 
     private IEnumerable<Statement> Verify(IReadOnlyList<RowRange> ranges, Outcome outcome, RowUpdate? own = null)
     {
-        foreach (var statement in holder.Confirm(ranges, outcome, own))
-            yield return statement;
+        yield return new Subprocedure(holder.Confirm(ranges, outcome, own));
         if (!outcome.HasFailed && holder.Repair.IsIncomplete)
             outcome.Failure = Incomplete;
     }

@@ -35,8 +35,7 @@ internal sealed class SeatKeeper(SeatHolder holder)
                 holder.View.Exited = search.Exited;
             }
 
-            foreach (var statement in holder.Step())
-                yield return statement;
+            yield return new Subprocedure(holder.Step());
             var hasSeat = holder.Phase == SeatPhase.Held;
             if (needsSeat && hasSeat)
                 yield return new DeleteProofs([.. holder.View.Table.Seats.Select(seat => seat.Holder)]);
@@ -57,11 +56,11 @@ internal sealed class SeatKeeper(SeatHolder holder)
         for (var now = node.SentAt; now < node.SentAt + ReleaseTime;)
         {
             // The copy of the rows ends with this process, so this is the last chance to write missing ones.
-            foreach (var statement in MayRepair(now - node.SentAt) ? holder.Step() : [])
-                yield return statement;
+            if (MayRepair(now - node.SentAt))
+                yield return new Subprocedure(holder.Step());
             outcome.Failure = "Rows of the seat are missing.";
-            foreach (var statement in MayRepair(now - node.SentAt) ? [] : holder.Release(Farewell, outcome))
-                yield return statement;
+            if (!MayRepair(now - node.SentAt))
+                yield return new Subprocedure(holder.Release(Farewell, outcome));
             if (!outcome.HasFailed || holder.Right.MustNotWrite)
                 yield break;
             var pause = new Pause(ReleaseRetryInterval) { IsRandom = true };

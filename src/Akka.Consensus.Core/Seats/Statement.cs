@@ -18,6 +18,16 @@ internal abstract class Statement
     public TimeSpan Duration => AnsweredAt - SentAt;
 }
 
+/// <summary>Lets a procedure yield another one, which runs to its end first. It never reaches the shell, and has no result.</summary>
+internal sealed class Subprocedure(IEnumerable<Statement> steps) : Statement
+{
+    private IEnumerable<Statement> Steps => steps;
+
+    /// <summary>Lazily replaces each subprocedure with its statements. Code that looks at the statements must call this.</summary>
+    public static IEnumerable<Statement> Expand(IEnumerable<Statement> procedure) =>
+        procedure.SelectMany(statement => statement is Subprocedure nested ? Expand(nested.Steps) : [statement]);
+}
+
 /// <summary>Changes rows, without a condition on what else the database has.</summary>
 internal abstract class WriteStatement : Statement
 {
@@ -27,7 +37,7 @@ internal abstract class WriteStatement : Statement
     /// <summary>Gives each write of a procedure the deadline that applies when it is due.</summary>
     public static IEnumerable<Statement> Limit(IEnumerable<Statement> procedure, Func<TimeSpan> deadline)
     {
-        foreach (var statement in procedure)
+        foreach (var statement in Subprocedure.Expand(procedure))
         {
             (statement as WriteStatement)?.Deadline = deadline();
             yield return statement;
@@ -131,8 +141,7 @@ internal sealed class Outcome
     {
         foreach (var procedure in procedures)
         {
-            foreach (var statement in procedure(this))
-                yield return statement;
+            yield return new Subprocedure(procedure(this));
             if (HasFailed)
                 yield break;
         }

@@ -24,17 +24,15 @@ internal sealed class TableWriter(long process, SeatView view, RowRepair repair,
     {
         if (restored() is null)
             yield break;
-        foreach (var statement in outcome.Sequence(AwaitRestore, repair.Compare))
-            yield return statement;
+        yield return new Subprocedure(outcome.Sequence(AwaitRestore, repair.Compare));
 
         // The setback may have been seen while a restore had only emptied the table.
         var seen = view.Setback;
-        foreach (var statement in outcome.HasFailed ? [] : verify([], outcome))
-            yield return statement;
+        if (!outcome.HasFailed)
+            yield return new Subprocedure(verify([], outcome));
         if (ReferenceEquals(view.Setback, seen) || restored() is not { } next)
             yield break;
-        foreach (var statement in Insert(next, outcome))
-            yield return statement;
+        yield return new Subprocedure(Insert(next, outcome));
     }
 
     /// <summary>A restore may still be filling the table. It creates the indexes last, and would fail at a row that comes twice.</summary>
@@ -51,8 +49,7 @@ internal sealed class TableWriter(long process, SeatView view, RowRepair repair,
         outcome.Failure = null;
         var insert = new InsertRows(new RowBatch(SeatTable.Stream, next.Next, [next.ToRow()]));
         yield return insert;
-        foreach (var statement in verify([], outcome))
-            yield return statement;
+        yield return new Subprocedure(verify([], outcome));
 
         // Losing the race for a number is no failure of the database.
         if (!outcome.HasFailed && view.Table.Number < next.Next)

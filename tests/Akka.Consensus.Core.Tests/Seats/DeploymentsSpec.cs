@@ -61,7 +61,7 @@ public sealed class DeploymentsSpec
 
     private void Execute(IEnumerable<Statement> procedure)
     {
-        foreach (var statement in procedure)
+        foreach (var statement in Subprocedure.Expand(procedure))
         {
             (statement.SentAt, statement.AnsweredAt, _content) = (_now, _now, _content.After(statement)!);
             _content.Answer(statement);

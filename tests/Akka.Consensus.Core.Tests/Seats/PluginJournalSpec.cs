@@ -43,7 +43,7 @@ public sealed class PluginJournalSpec
     public void Only_a_denial_should_excuse_a_failed_update(bool isDenied)
     {
         var outcome = new Outcome();
-        foreach (var check in _journal.Adopt("role", 7, outcome).Cast<CheckRows>())
+        foreach (var check in Subprocedure.Expand(_journal.Adopt("role", 7, outcome)).Cast<CheckRows>())
             (check.HasStandby, check.IsDenied, check.Failure) = check.Update is null ? (true, false, null) : (false, isDenied, "Failed.");
 
         Assert.Equal((!isDenied, isDenied), (outcome.HasFailed, _journal.Denial is not null));
@@ -51,7 +51,10 @@ public sealed class PluginJournalSpec
 
     private string Write(TimeSpan duration) => Run(_journal.Write([new RowBatch("role", 1, [[1]])], new Outcome()), duration);
 
-    private string Run(IEnumerable<Statement> procedure, TimeSpan duration) => string.Join(' ', procedure.Take(10).Select(statement =>
+    private string Run(IEnumerable<Statement> procedure, TimeSpan duration) =>
+        string.Join(' ', Subprocedure.Expand(procedure).Take(10).Select(statement => Answer(statement, duration)));
+
+    private string Answer(Statement statement, TimeSpan duration)
     {
         statement.AnsweredAt = duration;
         if (statement is not CheckRows check)
@@ -60,5 +63,5 @@ public sealed class PluginJournalSpec
         foreach (var range in _hasRows ? check.Ranges : [])
             (range.Count, range.Highest) = (range.Last - range.First + 1, range.Last);
         return check.Update is null ? "read" : "update";
-    }));
+    }
 }

@@ -305,7 +305,7 @@ public sealed class SeatHolderSpec
         var (standby, outcome) = (_content, new Outcome());
         Change(Table.With(Table.Seats[1].TakenBy(Other + 1, Wait, Table.Next)));
 
-        foreach (var statement in new SeatJournal(_holder, Settings.Commits).Write([new("log", 1, [[1]])], outcome))
+        foreach (var statement in Subprocedure.Expand(new SeatJournal(_holder, Settings.Commits).Write([new("log", 1, [[1]])], outcome)))
         {
             _content = _content.After(statement)!;
             (DatabaseContent.IsWrite(statement) ? _content : standby).Answer(statement);
@@ -469,7 +469,7 @@ public sealed class SeatHolderSpec
 
     private void Execute(IEnumerable<Statement> procedure, Action<Statement>? before = null)
     {
-        foreach (var statement in procedure)
+        foreach (var statement in Subprocedure.Expand(procedure))
         {
             before?.Invoke(statement);
             (statement.SentAt, statement.AnsweredAt, _content) = (_now, _now, _content.After(statement)!);

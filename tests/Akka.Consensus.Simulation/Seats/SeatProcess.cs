@@ -216,8 +216,8 @@ internal abstract class SeatProcess
     /// <param name="outcome">Gets the failure.</param>
     public IEnumerable<Statement> Recover(IReadOnlyList<string> streams, ReadSnapshot? snapshot, Outcome outcome)
     {
-        foreach (var statement in outcome.Sequence([.. streams.Select(Load), _ => snapshot is null ? [] : LoadSnapshot(snapshot, outcome)]))
-            yield return statement;
+        yield return new Subprocedure(
+            outcome.Sequence([.. streams.Select(Load), _ => snapshot is null ? [] : LoadSnapshot(snapshot, outcome)]));
 
         // Only a mutant reads before it has the seat.
         while (Holder.Phase == SeatPhase.Waiting && this is StandInProcess)
@@ -232,8 +232,7 @@ internal abstract class SeatProcess
     public IEnumerable<Statement> Write(IReadOnlyList<RowBatch> batches, Outcome outcome)
     {
         var begunAt = World.Schedule.Now;
-        foreach (var statement in Journal.Write(batches, outcome))
-            yield return statement;
+        yield return new Subprocedure(Journal.Write(batches, outcome));
         if (outcome.HasFailed)
         {
             if (Holder.Phase == SeatPhase.Held)
@@ -250,8 +249,7 @@ internal abstract class SeatProcess
     {
         var age = (Holder.Seat!.TakenIn << 32) + ++_snapshots;
         byte[] content = [.. BitConverter.GetBytes(age), .. snapshot];
-        foreach (var statement in Journal.Save(Holder.Seat.Prefix + SnapshotStream, content, pieces: [], outcome))
-            yield return statement;
+        yield return new Subprocedure(Journal.Save(Holder.Seat.Prefix + SnapshotStream, content, pieces: [], outcome));
         if (!outcome.HasFailed)
             Replicas.Checker.Saved(this, age);
     }
@@ -301,13 +299,12 @@ internal abstract class SeatProcess
         // An older snapshot is of the seat's former id.
         if (read.Number <= Holder.Seat!.SnapshotBase)
             (read.Number, read.Content) = (0, null);
-        foreach (var statement in Journal.ConfirmLatest(read.Stream, read.Number, outcome))
-            yield return statement;
+        yield return new Subprocedure(Journal.ConfirmLatest(read.Stream, read.Number, outcome));
         if (outcome.HasFailed || Holder.Phase != SeatPhase.Held)
             yield break;
         Replicas.Checker.Loaded(this, read.Content is null ? 0 : BitConverter.ToInt64(read.Content));
-        foreach (var statement in (read.Content = read.Content?[sizeof(long)..]) is { } content ? Save(content, outcome) : [])
-            yield return statement;
+        if ((read.Content = read.Content?[sizeof(long)..]) is { } content)
+            yield return new Subprocedure(Save(content, outcome));
     }
 
     private IEnumerable<Statement> Return(Loan loan)
@@ -320,8 +317,7 @@ internal abstract class SeatProcess
     /// <summary>After a loss, the keeper waits until the node has stopped.</summary>
     private IEnumerable<Statement> Keep()
     {
-        foreach (var statement in _keeper.Keep())
-            yield return statement;
+        yield return new Subprocedure(_keeper.Keep());
         _isKeeping = false;
         if (IsLeaving)
             Run(Release());
@@ -331,10 +327,7 @@ internal abstract class SeatProcess
     {
         Replicas.Checker.Ends(this);
         if (Replicas.Cores.Releases)
-        {
-            foreach (var statement in _keeper.Release(new Outcome()))
-                yield return statement;
-        }
+            yield return new Subprocedure(_keeper.Release(new Outcome()));
 
         Exit($"exits. {Holder.Loss}");
     }

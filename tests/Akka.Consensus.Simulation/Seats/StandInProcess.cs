@@ -61,8 +61,10 @@ internal sealed class StandInProcess : SeatProcess
         while (IsRunning)
         {
             yield return Wait(HasRecovered ? _load.WriteInterval : Schedule.Second / 2);
-            foreach (var statement in HasRecovered ? Write() : Holder.MayOpenJournal ? Recover() : [])
-                yield return statement;
+            if (HasRecovered)
+                yield return new Subprocedure(Write());
+            else if (Holder.MayOpenJournal)
+                yield return new Subprocedure(Recover());
         }
     }
 
@@ -70,8 +72,7 @@ internal sealed class StandInProcess : SeatProcess
     {
         var (seat, outcome) = (Holder.Seat!, new Outcome());
         var snapshot = _hasSnapshot ? null : new ReadSnapshot(seat.Prefix + SnapshotStream);
-        foreach (var statement in Recover([.. Streams.Select(stream => seat.Prefix + stream)], snapshot, outcome))
-            yield return statement;
+        yield return new Subprocedure(Recover([.. Streams.Select(stream => seat.Prefix + stream)], snapshot, outcome));
         if (outcome.HasFailed || Holder.Phase != SeatPhase.Held)
             yield break;
         if (_group.IsDamaged(seat.Id))
@@ -82,8 +83,8 @@ internal sealed class StandInProcess : SeatProcess
 
         // As an acceptor does, a node begins its journal before it takes part.
         (_hasSnapshot, _hasRecovered) = (true, LastOf(seat.Prefix + LogStream) > seat.RowBase);
-        foreach (var statement in _hasRecovered ? [] : Write())
-            yield return statement;
+        if (!_hasRecovered)
+            yield return new Subprocedure(Write());
     }
 
     private IEnumerable<Statement> Write()
@@ -92,13 +93,11 @@ internal sealed class StandInProcess : SeatProcess
         var hasTransaction = Random.Chance(_load.TransactionRate) && StoppingSince is null;
         var batches = Array.ConvertAll(hasTransaction ? Streams : [LogStream], stream => NextBatch(Holder.Seat!.Prefix + stream));
         var outcome = new Outcome();
-        foreach (var statement in Write(batches, outcome))
-            yield return statement;
+        yield return new Subprocedure(Write(batches, outcome));
         _hasRecovered = !outcome.HasFailed;
         if (outcome.HasFailed || !Random.Percent(30))
             yield break;
-        foreach (var statement in Journal.Delete(batches[0].Stream, upTo: batches[0].Last - 1, outcome))
-            yield return statement;
+        yield return new Subprocedure(Journal.Delete(batches[0].Stream, upTo: batches[0].Last - 1, outcome));
     }
 
     private RowBatch NextBatch(string stream) => new(stream, LastOf(stream) + 1,
@@ -109,8 +108,8 @@ internal sealed class StandInProcess : SeatProcess
         while (IsRunning)
         {
             yield return Wait(4 * _load.WriteInterval);
-            foreach (var statement in HasRecovered ? Save([], new Outcome()) : [])
-                yield return statement;
+            if (HasRecovered)
+                yield return new Subprocedure(Save([], new Outcome()));
         }
     }
 }

@@ -18,8 +18,7 @@ internal sealed class Shutdown(JointProcess process)
     {
         if (process.Node is not null)
         {
-            foreach (var statement in HandOverVote().Concat(HandOverLeadership()).Concat(HandOverTransactions()))
-                yield return statement;
+            yield return new Subprocedure(HandOverVote().Concat(HandOverLeadership()).Concat(HandOverTransactions()));
 
             // The roles run until the node has left the Akka cluster.
             yield return new Pause(LongestLeave) { IsRandom = true };
@@ -66,8 +65,7 @@ internal sealed class Shutdown(JointProcess process)
         }
 
         var end = process.Now + HandOverTimeout;
-        foreach (var statement in WaitWhile(0.9 * PhaseTimeout, () => IsHandingOver() || process.Holder.MustStopLast))
-            yield return statement;
+        yield return new Subprocedure(WaitWhile(0.9 * PhaseTimeout, () => IsHandingOver() || process.Holder.MustStopLast));
 
         bool IsHandingOver() => leaves && process.Now < end && process.Proposer is not { Leader.HasLeft: true };
     }
@@ -75,12 +73,10 @@ internal sealed class Shutdown(JointProcess process)
     private IEnumerable<Statement> HandOverTransactions()
     {
         var (end, isHandedOver) = (process.Now + 0.7 * PhaseTimeout, false);
-        foreach (var statement in HandOver(Role.Coordinator))
-            yield return statement;
+        yield return new Subprocedure(HandOver(Role.Coordinator));
         if (!isHandedOver || process.Membership.IsVoter(process.Node!.Id))
             yield break;
-        foreach (var statement in HandOver(Role.CommitAcceptor))
-            yield return statement;
+        yield return new Subprocedure(HandOver(Role.CommitAcceptor));
         if (isHandedOver)
             process.Farewell = process.Farewell with { IsHandedOver = true };
 
