@@ -84,7 +84,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public virtual bool IsFounder => Seat is { Index: 0, Generation: 0 } && view.Table.Revision == 0;
 
     /// <summary>Why the process must exit; null if it need not.</summary>
-    public string? Loss { get; private set; }
+    public string? ExitReason { get; private set; }
 
     /// <summary>Whether the seat is a voter's, and the database has none of its votes.</summary>
     public bool HasLostJournal { get; private set; }
@@ -137,7 +137,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             + "(akka.consensus.seats.takeover-wait). Its holder is silent, but may only have lost the database.",
         SeatPhase.Waiting => $"This process waits for the seat {Seat!.Name}, whose holder is stopping. If that was killed, the wait ends "
             + $"after {Math.Ceiling((view.RemainingWait(view.Table.Seats[Seat.Index]) ?? Seat.Wait).TotalSeconds)} s at most.",
-        SeatPhase.Held => losses.DescribeWait() ?? _upkeep.DescribeLoss(Seat!),
+        SeatPhase.Held => losses.DescribeWait() ?? _upkeep.DescribeMissingQuorum(Seat!),
         _ => null,
     };
 
@@ -159,7 +159,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         yield return new Subprocedure(Verify(ranges, outcome, own));
         if (Phase != SeatPhase.Held)
-            outcome.Failure = Loss ?? "This process does not hold its seat.";
+            outcome.Failure = ExitReason ?? "This process does not hold its seat.";
     }
 
     /// <summary>Frees the seat and those that it has borrowed, or withdraws the reservation. Repeat it while it fails.</summary>
@@ -209,7 +209,7 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     public void End(string? reason)
     {
         if (Phase != SeatPhase.Ended)
-            (Phase, Loss) = (SeatPhase.Ended, reason);
+            (Phase, ExitReason) = (SeatPhase.Ended, reason);
     }
 
     /// <summary>Rule 6. A successor need not wait, so nothing may count or leave the node once the release may be stored.</summary>
@@ -249,8 +249,8 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
     {
         var tails = repair.Journal.Tails();
         yield return new Subprocedure(view.Verify([.. tails, .. ranges], outcome, own ?? OwnRow()));
-        if (view.Loss is { } loss)
-            End($"{loss} Restart all replicas.");
+        if (view.ParseError is { } error)
+            End($"{error} Restart all replicas.");
         if (outcome.HasFailed)
             yield break;
         Follow(view.Table);

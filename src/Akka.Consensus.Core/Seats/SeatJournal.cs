@@ -15,7 +15,7 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
     /// <summary>The rows of the streams that are loaded.</summary>
     public RowCopy Rows => holder.Repair.Journal;
 
-    protected override string? Refusal => holder.Phase == SeatPhase.Ended ? holder.Loss ?? "The seat is released." : null;
+    protected override string? Refusal => holder.Phase == SeatPhase.Ended ? holder.ExitReason ?? "The seat is released." : null;
 
     private TimeSpan Deadline => Refusal is null ? holder.View.WriteDeadline : TimeSpan.MinValue;
 

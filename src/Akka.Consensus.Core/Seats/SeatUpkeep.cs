@@ -39,7 +39,7 @@ internal sealed class SeatUpkeep(SeatSettings settings, SeatView view)
     public bool MustRestart => view.HasWaited(_misplacedSince);
 
     /// <summary>Tells an operator why the group has no quorum, if the seats explain that; otherwise null.</summary>
-    public string? DescribeLoss(Seat own)
+    public string? DescribeMissingQuorum(Seat own)
     {
         var table = view.Table;
         var missing = table.Needed.Where(seat => seat.Index != own.Index && (seat.IsFree || view.IsSilent(seat))).ToList();

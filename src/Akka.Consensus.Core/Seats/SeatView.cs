@@ -40,8 +40,8 @@ internal class SeatView(SeatSettings settings)
     /// <summary>Rule 13: when a write must have left the process. After a longer pause, it could land in another history.</summary>
     public virtual TimeSpan WriteDeadline => IsConnected ? CurrentAt + settings.WriteWindow : TimeSpan.MinValue;
 
-    /// <summary>Why the table cannot be trusted any more; null if it can. That is final.</summary>
-    public string? Loss { get; private set; }
+    /// <summary>Why a row of the table was unreadable; null if none was. The table is never trusted again.</summary>
+    public string? ParseError { get; private set; }
 
     /// <summary>The processes that are proven to have exited. Set by the shell.</summary>
     public IReadOnlySet<long> Exited { get; set; } = new HashSet<long>();
@@ -181,7 +181,7 @@ internal class SeatView(SeatSettings settings)
         }
         catch (InvariantException unreadable)
         {
-            outcome.Failure = Loss ??= $"Row {check.Number} of the table of seats cannot be read. {unreadable.Message}";
+            outcome.Failure = ParseError ??= $"Row {check.Number} of the table of seats cannot be read. {unreadable.Message}";
             return null;
         }
     }

@@ -197,7 +197,7 @@ public sealed class SeatHolderSpec
         Poll(Settings.AnswerTime + Settings.PollInterval);
 
         Assert.Same(dump, _content);
-        Assert.Contains("was restored or replaced", _holder.Loss, StringComparison.Ordinal);
+        Assert.Contains("was restored or replaced", _holder.ExitReason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -424,7 +424,7 @@ public sealed class SeatHolderSpec
         Change(Table.With(Table.Seats[0].Released(new Farewell(IsDamaged: true)) with { Successor = 1, ReservedIn = Table.Next }));
         Poll(Settings.Patience);
 
-        Assert.Contains("not available after all", _holder.Loss, StringComparison.Ordinal);
+        Assert.Contains("not available after all", _holder.ExitReason, StringComparison.Ordinal);
         Assert.True(Table.Seats[0].IsFree);
     }
 

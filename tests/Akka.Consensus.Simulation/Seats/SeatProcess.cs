@@ -314,7 +314,7 @@ internal abstract class SeatProcess
         Leave();
     }
 
-    /// <summary>After a loss, the keeper waits until the node has stopped.</summary>
+    /// <summary>If the process must exit, the keeper waits until the node has stopped.</summary>
     private IEnumerable<Statement> Keep()
     {
         yield return new Subprocedure(_keeper.Keep());
@@ -329,7 +329,7 @@ internal abstract class SeatProcess
         if (Replicas.Cores.Releases)
             yield return new Subprocedure(_keeper.Release(new Outcome()));
 
-        Exit($"exits. {Holder.Loss}");
+        Exit($"exits. {Holder.ExitReason}");
     }
 
     private void Do(Action action)
@@ -353,7 +353,7 @@ internal abstract class SeatProcess
         var next = run.Resume(Now);
         Replicas.Checker.Stepped(this, next);
         Replicas.Histories.Stepped(this, next);
-        if (Holder.Loss is not null)
+        if (Holder.ExitReason is not null)
             Fail();
         if (next is null)
             run.Dispose();

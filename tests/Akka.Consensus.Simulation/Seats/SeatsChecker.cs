@@ -167,7 +167,8 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     /// <summary>The process is about to release its seat and exit.</summary>
     public void Ends(SeatProcess process)
     {
-        foreach (var (_, probe) in SeatsProbes.ByLoss.Where(p => process.Holder.Loss?.Contains(p.Words, StringComparison.Ordinal) == true))
+        var reason = process.Holder.ExitReason;
+        foreach (var (_, probe) in SeatsProbes.ByExitReason.Where(p => reason?.Contains(p.Words, StringComparison.Ordinal) == true))
             World.Probes.Hit(probe);
     }
 

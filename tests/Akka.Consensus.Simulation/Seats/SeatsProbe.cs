@@ -28,7 +28,7 @@ internal enum SeatsProbe
 internal static class SeatsProbes
 {
     /// <summary>The probes that the reason of a process's exit shows.</summary>
-    public static IReadOnlyList<(string Words, SeatsProbe Probe)> ByLoss { get; } =
+    public static IReadOnlyList<(string Words, SeatsProbe Probe)> ByExitReason { get; } =
     [
         ("was given up", SeatsProbe.HolderLearnedOfItsTakeover),
         ("not available after all", SeatsProbe.ReservationWasInVain),

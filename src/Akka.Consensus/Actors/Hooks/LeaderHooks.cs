@@ -130,7 +130,7 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
         _otherGroups.Observe(now, hasQuorum: !consensus.View.LacksQuorum);
         if (_isShuttingDown)
             quorum.WatchShutdown(now, view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
-        else if (!consensus.Setup.ExpectsQuorumLoss(consensus.View))
+        else if (!consensus.Setup.ExpectsMissingQuorum(consensus.View))
             quorum.Watch(now, view);
     }
 }

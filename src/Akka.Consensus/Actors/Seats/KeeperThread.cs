@@ -218,8 +218,8 @@ internal sealed class KeeperThread
         foreach (var borrowed in _borrowed.Values)
             borrowed.Publish();
         Hold.HoldUntil(_isReleasing ? TimeSpan.MinValue : _holder.HeldUntil);
-        if (_holder.Loss is { } loss)
-            Hold.Lose(new JournalException(loss));
+        if (_holder.ExitReason is { } reason)
+            Hold.Lose(new JournalException(reason));
         if (_holder.Seat is not { } seat)
             return;
         _chosen.TrySetResult(seat);

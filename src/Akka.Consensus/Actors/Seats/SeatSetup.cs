@@ -127,7 +127,7 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
     public override void MarkRemoved() => Keeper!.Farewell = new Farewell(IsHandedOver: true, IsRemoved: true);
 
     /// <summary>When all replicas stop, the last voter may exit before this node does.</summary>
-    public override bool ExpectsQuorumLoss(NodeView view) => view.IsStopping;
+    public override bool ExpectsMissingQuorum(NodeView view) => view.IsStopping;
 
     /// <summary>The other replicas may be stopping too, and need a leader to release their leases.</summary>
     public override bool KeepsLeadership(Membership membership) => membership.Voters.Length == 1;

@@ -161,7 +161,7 @@ internal abstract class NodeSetup(Config config)
     public virtual void MarkRemoved() => NodeIdentity.MarkRemoved(Settings.DataDirectory, Settings.NodeId);
 
     /// <summary>Whether a node may lose its quorum without a fault, between the announcement of its stop and the shutdown.</summary>
-    public virtual bool ExpectsQuorumLoss(NodeView view) => false;
+    public virtual bool ExpectsMissingQuorum(NodeView view) => false;
 
     /// <summary>Whether a stopping leader keeps the leadership until it exits.</summary>
     public virtual bool KeepsLeadership(Membership membership) => false;
