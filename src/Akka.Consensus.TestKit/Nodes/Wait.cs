@@ -25,8 +25,4 @@ internal static class Wait
 
     /// <inheritdoc cref="UntilAsync(Func{Task{bool}}, Func{string})"/>
     public static Task UntilAsync(Func<bool> condition, Func<string>? seen = null) => UntilAsync(() => Task.FromResult(condition()), seen);
-
-    /// <summary>Waits until a lock has this number of waiters.</summary>
-    public static Task UntilWaitingAsync(this IReplicatedLocks locks, string name, int count) =>
-        UntilAsync(async () => (await locks.DescribeAsync(name)).Waiting == count);
 }

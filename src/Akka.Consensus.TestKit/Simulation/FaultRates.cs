@@ -19,45 +19,12 @@ internal sealed class FaultRates
     /// <summary>The enabled faults.</summary>
     public IEnumerable<Fault> Active => FaultTable.Rows.Where(r => this[r.Fault] > 0).Select(r => r.Fault);
 
-    /// <summary>
-    /// Draws the enabled faults and their intensities. Half of the intensities come from the top third of their range: at low rates, an
-    /// acceptor that loses state goes unnoticed for millions of steps.
-    /// </summary>
-    public static FaultRates Draw(Prng random)
-    {
-        var rates = new long[FaultTable.Rows.Count];
-        foreach (var row in FaultTable.Rows.Where(r => r.Share > 0 || r.Measure == Measure.None))
-        {
-            var takesPart = random.Percent(row.Share);
-            var extent = random.Percent(50) ? random.Between(0, 1000) : random.Between(700, 1000);
-            if (takesPart)
-                rates[(int)row.Fault] = row.Mildest + (row.Hardest - row.Mildest) * extent / 1000;
-        }
-
-        return new FaultRates(rates);
-    }
-
-    /// <summary>A copy with one fault disabled.</summary>
-    public FaultRates Without(Fault fault) => With(fault, 0);
-
     /// <summary>A copy with another rate for one fault.</summary>
     public FaultRates With(Fault fault, long rate)
     {
         var rates = (long[])_rates.Clone();
         rates[(int)fault] = rate;
         return new FaultRates(rates);
-    }
-
-    /// <summary>A copy with the fault frequencies scaled to a percentage.</summary>
-    public FaultRates Scaled(int percent)
-    {
-        var rates = FaultTable.Rows.Select(r => r.Measure switch
-        {
-            Measure.Chance when this[r.Fault] > 0 => Math.Max(1, this[r.Fault] * percent / 100),
-            Measure.Interval => this[r.Fault] * 100 / percent,
-            _ => this[r.Fault],
-        });
-        return new FaultRates([.. rates]);
     }
 
     public override string ToString() => string.Join(", ", Active.Select(f => $"{FaultTable.Name(f)} {Describe(f)}"));

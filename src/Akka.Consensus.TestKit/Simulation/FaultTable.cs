@@ -73,17 +73,7 @@ internal static class FaultTable
     /// <summary>The command-line names, in the order of <see cref="Fault"/>.</summary>
     public static IReadOnlyList<string> Names { get; } = [.. Rows.Select(r => Kebab(r.Fault.ToString()))];
 
-    /// <summary>The names of the faults that can be switched on and off.</summary>
-    public static IReadOnlyList<string> Switches { get; } = [.. Rows.Where(r => r.Measure != Measure.None).Select(r => Name(r.Fault))];
-
     public static string Name(Fault fault) => Names[(int)fault];
-
-    /// <summary>The fault with this name; null if there is none, or it cannot be switched.</summary>
-    public static Fault? Find(string name)
-    {
-        var row = Rows.FirstOrDefault(r => r.Measure != Measure.None && Name(r.Fault) == name);
-        return row?.Fault;
-    }
 
     private static string Kebab(string name) =>
         string.Concat(name.Select((c, i) => char.IsUpper(c) ? (i > 0 ? "-" : "") + char.ToLowerInvariant(c) : c.ToString()));

@@ -2,6 +2,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
 using Akka.Consensus.Simulation;
 using Akka.Consensus.Simulation.Campaigns;
+using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Transactions;
 using Xunit;
 

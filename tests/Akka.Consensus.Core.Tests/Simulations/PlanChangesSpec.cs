@@ -80,6 +80,6 @@ public sealed class PlanChangesSpec
     public void The_table_should_have_a_row_for_each_fault_in_their_order()
     {
         Assert.Equal(Enum.GetValues<Fault>(), FaultTable.Rows.Select(r => r.Fault));
-        Assert.All(FaultTable.Switches, name => Assert.Equal(name, FaultTable.Name(FaultTable.Find(name)!.Value)));
+        Assert.All(FaultSwitches.Names, name => Assert.Equal(name, FaultTable.Name(FaultSwitches.Find(name)!.Value)));
     }
 }

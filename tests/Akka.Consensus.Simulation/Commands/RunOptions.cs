@@ -12,7 +12,7 @@ internal sealed class RunOptions
     private readonly Option<Mutant?> _mutant = new("--mutant") { Description = "Run this mutant; mutants lists their names." };
     private readonly Option<IReadOnlyList<Fault>> _without = new("--without")
     {
-        Description = $"Faults to leave out, with commas between them: {string.Join(", ", FaultTable.Switches)}.",
+        Description = $"Faults to leave out, with commas between them: {string.Join(", ", FaultSwitches.Names)}.",
     };
 
     private readonly Option<IReadOnlyList<Fault>> _with = new("--with")
@@ -94,10 +94,10 @@ internal sealed class RunOptions
         var faults = new List<Fault>();
         foreach (var name in result.Tokens[0].Value.Split(','))
         {
-            if (FaultTable.Find(name) is { } fault)
+            if (FaultSwitches.Find(name) is { } fault)
                 faults.Add(fault);
             else
-                result.AddError($"There is no fault '{name}'. There are: {string.Join(", ", FaultTable.Switches)}");
+                result.AddError($"There is no fault '{name}'. There are: {string.Join(", ", FaultSwitches.Names)}");
         }
 
         return faults;

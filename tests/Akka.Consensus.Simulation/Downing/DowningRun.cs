@@ -43,7 +43,7 @@ internal sealed class DowningRun
             Client = new ClientSettings { SessionTimeToLive = TimeSpan.FromSeconds(_random.Pick([6, 10])) },
             Limits = TableLimits.Standard,
         };
-        _world = new World(request, faults, maxNodes: 8) { Serializes = false };
+        _world = request.NewWorld(faults, maxNodes: 8, serializes: false);
         _cluster = new AkkaCluster(new LogCluster(_world, plan, LogCores.Correct, _world.AddNodes(plan.Nodes)), (int)_random.Below(4),
             newRule)
         {

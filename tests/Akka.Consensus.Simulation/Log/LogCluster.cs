@@ -74,7 +74,7 @@ internal sealed class LogCluster
         var random = new Prng(request.Seed, RandomStream.Plan);
         var plan = LogPlan.Draw(random).With(request.Changes);
         plan = (change?.Invoke(plan) ?? plan).WithStateMachines(random);
-        var world = new World(request, plan.Faults, maxNodes: 8) { Attackers = plan.Attackers };
+        var world = request.NewWorld(plan.Faults, maxNodes: 8, attackers: plan.Attackers);
         return new LogCluster(world, plan, cores, world.AddNodes(plan.Nodes));
     }
 

@@ -26,7 +26,7 @@ internal sealed class MembersRun
     public MembersRun(RunRequest request, MembersCores cores, Trouble? calm = null)
     {
         var plan = MembersPlan.Of(request).WithMap(request.Seed, calm);
-        _world = new World(request, plan.Faults);
+        _world = request.NewWorld(plan.Faults);
         _cluster = new MembersCluster(_world, plan, cores);
         _faults = new MemberFaults(_cluster);
         _machines = _cluster.Deployment is { } deployment ? new MembersMachines(_cluster, deployment) : null;

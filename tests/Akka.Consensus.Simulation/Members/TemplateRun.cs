@@ -29,7 +29,7 @@ internal sealed class TemplateRun
 
     public TemplateRun(RunRequest request, MembersPlan plan, MembersCores cores)
     {
-        _world = new World(request, plan.Faults, MaxNodes);
+        _world = request.NewWorld(plan.Faults, MaxNodes);
         _cluster = new MembersCluster(_world, plan.WithNames(), cores);
         _pods = new Pods(_cluster, voters: Random.Pick([3, 3, 5]), listsBootstrapNodes: Random.Percent(50));
         _checker = new TemplateChecker(_cluster);

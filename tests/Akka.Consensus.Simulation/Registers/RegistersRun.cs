@@ -17,7 +17,7 @@ internal sealed class RegistersRun
     {
         var plan = RegistersPlan.Draw(new Prng(request.Seed, RandomStream.Plan));
         _plan = plan with { Faults = request.Changes.Apply(plan.Faults) };
-        _world = new World(request, _plan.Faults);
+        _world = request.NewWorld(_plan.Faults);
         _cluster = new RegisterCluster(_world, _plan, cores, _world.AddNodes(_plan.Quorum.Members.Length));
     }
 

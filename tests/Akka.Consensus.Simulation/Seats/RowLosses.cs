@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Seats;
 

@@ -30,7 +30,7 @@ internal sealed class SeatsRun
         var random = new Prng(request.Seed, RandomStream.Plan);
         var plan = SeatsPlan.Draw(random);
         var load = new StandInLoad(WriteInterval: random.Pick([1, 4, 20]) * Second, TransactionRate: random.Pick([0, 30_000, 300_000]));
-        _replicas = new ReplicaSet(new World(request, request.Changes.Apply(plan.Faults)), plan, cores, () => _group!.Membership,
+        _replicas = new ReplicaSet(request.NewWorld(request.Changes.Apply(plan.Faults)), plan, cores, () => _group!.Membership,
             (replicas, name) => new StandInProcess(replicas, name, _group!, load));
         (_faults, _group) = (new ReplicaFaults(_replicas), new SeatedNodes(_replicas));
         _restores = new Restores(_replicas, _group, _faults);

@@ -31,7 +31,7 @@ internal sealed class TogetherRun
     public TogetherRun(RunRequest request, TogetherCores cores)
     {
         _plan = TogetherPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes);
-        _world = new World(request, _plan.Faults);
+        _world = request.NewWorld(_plan.Faults);
         _random = new Prng(_world.RandomSeed, RandomStream.Attackers);
         var nodes = _world.AddNodes(_plan.Log.Nodes);
         var first = new LogCluster(_world, _plan.Log, cores.Log, nodes);

@@ -26,7 +26,7 @@ internal sealed class TransactionsRun
         while (suits?.Invoke(plan) == false)
             plan = TransactionsPlan.Draw(random, protocol);
         _plan = plan with { Faults = request.Changes.Apply(plan.Faults) };
-        _bank = new Bank(new World(request, _plan.Faults), _plan, cores);
+        _bank = new Bank(request.NewWorld(_plan.Faults), _plan, cores);
         _transfers = new Transfers(_bank);
         _bank.Group.Observers.Add(new TransactionProbes(World));
         if (_plan.Lost is { } lost)

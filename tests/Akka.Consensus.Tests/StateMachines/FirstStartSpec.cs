@@ -2,6 +2,7 @@ using Akka.Consensus.Inspection;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Simulation;
+using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.TestKit;
 using Xunit;
 

@@ -22,12 +22,6 @@ internal sealed record FaultPlan
     /// <summary>The drift bound that clients assume: each clock's rate is within this many parts per million of real time.</summary>
     public long Drift { get; init; }
 
-    /// <summary>The actual drift bound. If it exceeds <see cref="Drift"/>, only guarantees that rely on clocks may be violated.</summary>
-    public long WidestDrift => Math.Max(Drift, Rates[Fault.ExcessiveDrift]);
-
-    /// <summary>Whether all clocks stay within the bound that clients assume.</summary>
-    public bool IsDriftWithinBound => WidestDrift == Drift;
-
     /// <summary>The minimum delay of a message between two processes.</summary>
     public long DelayMin { get; init; } = Ms;
 
@@ -48,32 +42,4 @@ internal sealed record FaultPlan
 
     /// <summary>The duration of the fault phase.</summary>
     public long FaultyTime { get; init; } = 3 * Second;
-
-    /// <summary>Draws a plan for protocols that decide within a few messages.</summary>
-    public static FaultPlan Draw(Prng random) => new()
-    {
-        Rates = DrawRates(random),
-        Drift = random.Percent(50) ? 10_000 : random.Between(0, 30_000),
-        DelayMin = random.Between(50, 2 * Ms),
-        DelayMax = random.Pick([3 * Ms, 3 * Ms, 10 * Ms, 50 * Ms, 200 * Ms]),
-        LocalDelayMax = random.Pick([ShortMailboxDelay, ShortMailboxDelay, Ms, 10 * Ms]),
-        DiskMax = random.Pick([Ms / 5, 2 * Ms, 20 * Ms]),
-        DownMax = random.Pick([10 * Ms, 100 * Ms, Second, 5 * Second]),
-        PartitionMax = random.Pick([Second, 3 * Second]),
-        FaultyTime = random.Between(3, 8) * Second,
-    };
-
-    private static FaultRates DrawRates(Prng random)
-    {
-        var rates = FaultRates.Draw(random);
-        return random.Percent(30) ? rates.With(Fault.FlippedBit, random.Between(1, 8) * Second) : rates;
-    }
-
-    /// <summary>Describes the plan in a few lines.</summary>
-    public IEnumerable<string> Describe() =>
-    [
-        $"faults for {FaultyTime / Ms} ms: {Rates}",
-        $"messages take {DelayMin} to {DelayMax} µs, {LocalDelayMax} within a process; writes up to {DiskMax}; clocks drift by {Drift} ppm",
-        $"nodes stay down for up to {DownMax / Ms} ms, links are cut for up to {PartitionMax / Ms} ms",
-    ];
 }

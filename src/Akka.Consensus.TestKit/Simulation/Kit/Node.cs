@@ -59,9 +59,6 @@ internal sealed class Node : Process
     /// <summary>Whether the node was permanently lost, with all its data.</summary>
     public bool IsLost { get; private set; }
 
-    /// <summary>Whether it never starts again.</summary>
-    public bool IsGone => IsLost || IsDamaged || IsRolledBack;
-
     /// <summary>Starts all roles from their journals. Does nothing if the node is up or gone.</summary>
     public void Start()
     {
@@ -113,37 +110,6 @@ internal sealed class Node : Process
         World.Faults.Note(Fault.LeftBroken, Name, "is lost for ever");
     }
 
-    /// <summary>The disk is replaced by an empty one. Only while the node is down.</summary>
-    public void Wipe()
-    {
-        RequireDown();
-        foreach (var role in _roles)
-            role.Wipe();
-    }
-
-    /// <summary>Reverts the journals to an earlier moment. Only while the node is down.</summary>
-    /// <param name="moment">The moment.</param>
-    /// <param name="withMarks">Whether the high-water marks are reverted too. The loss is then undetectable from this disk.</param>
-    /// <returns>The number of events lost.</returns>
-    public int GoBack(long moment, bool withMarks = false)
-    {
-        RequireDown();
-        return _roles.Sum(r => r.Disk.GoBack(moment, withMarks));
-    }
-
-    /// <summary>Heals the node, so that it and all its roles run.</summary>
-    public void Repair()
-    {
-        Resume();
-        Start();
-        foreach (var role in _roles)
-        {
-            if (role.Core is null)
-                role.Start();
-            role.Disk.Unhang();
-        }
-    }
-
     /// <summary>The code that runs now takes this much virtual time, in its job or in its role.</summary>
     public void Spend(long time) => _spent += time;
 
@@ -151,12 +117,6 @@ internal sealed class Node : Process
     internal long TakeSpent() => Interlocked.Exchange(ref _spent, 0);
 
     internal void Add(RoleHost role) => _roles.Add(role);
-
-    private void RequireDown()
-    {
-        if (_isUp)
-            throw new InvalidOperationException($"{Name} is up");
-    }
 
     private void Tick(int incarnation) => Run(() =>
     {

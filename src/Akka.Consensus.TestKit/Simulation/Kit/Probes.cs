@@ -35,8 +35,4 @@ internal sealed class Probes
         foreach (var (probe, hits) in others._hits)
             _hits[probe] = this[probe] + hits;
     }
-
-    /// <summary>All probes of an enumeration.</summary>
-    public static IEnumerable<Enum> Of<TProbe>()
-        where TProbe : struct, Enum => Enum.GetValues<TProbe>().Cast<Enum>();
 }

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Simulation.Kit;
 /// line per event, with the time in milliseconds, the affected role or process, and the event. Faults are marked with <c>!!</c>.
 /// </summary>
 /// <param name="output">Where it is written; null for nowhere.</param>
-/// <param name="isHashed">See <see cref="RunRequest.IsHashed"/>.</param>
+/// <param name="isHashed">Whether it is hashed, so that runs can be compared. That takes time.</param>
 internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
 {
     private const string FaultMark = "!!";

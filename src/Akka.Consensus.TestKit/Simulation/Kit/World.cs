@@ -1,28 +1,9 @@
-using System.Globalization;
-
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
 /// The simulated environment: nodes, clients, virtual time, a network and disks, with the faults of the plan. The seed determines
 /// everything. Not thread-safe.
 /// </summary>
-/// <remarks>
-/// <code>
-/// var world = new World(seed, FaultPlan.Draw(new Prng(seed, RandomStream.Plan)), new Trace(output));
-/// var group = new Group(world);
-/// group.Observers.Add(new SomeChecker());                                       // the invariants
-/// group.Add(world.AddNode("n1"), address, () => new Core(), told);              // the roles
-/// var faults = new FaultInjector(world, new FaultModel(world));
-/// faults.Start();                                                               // nodes start
-/// faults.Begin();                                                               // faults begin
-/// world.PassUntil(world.Plan.FaultyTime);                                       // the fault phase
-/// faults.Heal();                                                                // some nodes may stay broken
-/// world.Liveness.Demand("all is answered within 1 s", Schedule.Second, IsDone); // the liveness conditions
-/// world.RunUntilLive();
-/// </code>
-/// A scripted test uses <see cref="FaultPlan.None"/>. It starts, crashes and pauses nodes itself, cuts links through
-/// <see cref="Conditions"/>, and advances time with <see cref="Pass"/>.
-/// </remarks>
 internal sealed class World
 {
     private readonly List<Node> _nodes = [];
@@ -50,11 +31,6 @@ internal sealed class World
         Liveness = new Liveness(this);
         _clocks = new Prng(seed, RandomStream.Clocks);
     }
-
-    /// <summary>Creates the world for a requested run.</summary>
-    public World(RunRequest request, FaultPlan plan, int maxNodes = 16)
-        : this(request.RandomSeed, plan, new Trace(request.Output, request.IsHashed), maxNodes) =>
-        (Shell, Oracles) = (request.Shell, request.Oracles);
 
     public ulong RandomSeed { get; }
 
@@ -98,9 +74,6 @@ internal sealed class World
     /// <summary>All clients that ever existed, in order of creation.</summary>
     public IReadOnlyList<Process> Clients => _clients;
 
-    /// <summary>All nodes, and all clients whose core is a role.</summary>
-    public IEnumerable<Node> All => _nodes.Concat(_clients.OfType<Node>());
-
     /// <summary>The endpoint of the first client. Lower endpoints belong to nodes.</summary>
     public int FirstClient { get; }
 
@@ -120,10 +93,6 @@ internal sealed class World
         _nodes.Add(node);
         return node;
     }
-
-    /// <summary>Adds nodes n1, n2 and so on.</summary>
-    public IReadOnlyList<Node> AddNodes(int count) =>
-        [.. Enumerable.Range(1, count).Select(i => AddNode(string.Create(CultureInfo.InvariantCulture, $"n{i}")))];
 
     /// <summary>Adds a client whose core is a role: a node that faults treat as a client.</summary>
     public Node AddClient(string name)
@@ -159,34 +128,6 @@ internal sealed class World
         var (node, client) = one.Number < other.Number ? (one.Number, other.Number) : (other.Number, one.Number);
         var number = client - FirstClient - Attackers;
         return node < FirstClient && number % 2 == 1 && number / 2 % _nodes.Count == node;
-    }
-
-    /// <summary>Reports a violation. Does nothing if the rule is not checked.</summary>
-    public void Violate(string rule, string what)
-    {
-        if (Oracles.Include(rule))
-            throw new ViolationException(rule, what);
-    }
-
-    /// <summary>Lets time pass, in microseconds.</summary>
-    public void Pass(long time) => PassUntil(Schedule.Now + time);
-
-    /// <summary>Lets time pass up to a moment.</summary>
-    public void PassUntil(long end)
-    {
-        while (Schedule.Step(end))
-        {
-            // the observers check every step
-        }
-    }
-
-    /// <summary>Runs until all conditions in <see cref="Liveness"/> are met.</summary>
-    public void RunUntilLive()
-    {
-        while (!Liveness.IsMet && Schedule.Step(long.MaxValue))
-        {
-            // the observers check every step
-        }
     }
 
     /// <summary>Ends the run. Adds the positions of the random streams and the journal lengths to the hash.</summary>

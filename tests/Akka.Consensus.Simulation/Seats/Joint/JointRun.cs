@@ -20,7 +20,7 @@ internal sealed class JointRun
     {
         // Each process that gets a seat is a node of its own.
         var maxNodes = 150 + (int)(plan.Seats.Faults.FaultyTime / Schedule.Second);
-        _world = new World(request, plan.Seats.Faults, maxNodes) { Serializes = plan.Serializes };
+        _world = request.NewWorld(plan.Seats.Faults, maxNodes, serializes: plan.Serializes);
         _group = new SeatedGroup(_world, plan, cores, seats);
         _replicas = new ReplicaSet(_world, plan.Seats, seats, () => _group.Membership, (set, name) => new JointProcess(set, name, _group));
         _faults = new ReplicaFaults(_replicas);

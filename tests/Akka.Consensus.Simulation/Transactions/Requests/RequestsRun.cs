@@ -23,7 +23,7 @@ internal sealed class RequestsRun
     {
         var plan = RequestsPlan.Draw(new Prng(request.Seed, RandomStream.Plan));
         _plan = plan with { Commit = plan.Commit with { Faults = request.Changes.Apply(plan.Commit.Faults) } };
-        _shop = new Shop(new World(request, Commit.Faults), _plan, cores);
+        _shop = new Shop(request.NewWorld(Commit.Faults), _plan, cores);
     }
 
     private TransactionsPlan Commit => _plan.Commit;

@@ -33,7 +33,7 @@ internal sealed class SilenceRun : Observer
             Participants = 2,
             Settings = change?.Invoke(new CommitSettings()) ?? new CommitSettings(),
         });
-        _shop = new Shop(new World(request, _plan.Commit.Faults) { Oracles = Oracles.AllBut("AC3") }, _plan, cores);
+        _shop = new Shop((request with { Oracles = Oracles.AllBut("AC3") }).NewWorld(_plan.Commit.Faults), _plan, cores);
         _shop.Bank.Group.Observers.Add(this);
     }
 

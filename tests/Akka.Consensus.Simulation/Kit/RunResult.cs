@@ -23,6 +23,16 @@ internal sealed record RunRequest(ulong Seed)
 
     /// <summary>The seed of all random numbers of the run, except those of its plan.</summary>
     public ulong RandomSeed => Prng.Reseeded(Seed, Changes.Variation);
+
+    /// <summary>Creates the world for this run.</summary>
+    public World NewWorld(FaultPlan plan, int maxNodes = 16, bool serializes = true, int attackers = 0) =>
+        new(RandomSeed, plan, new Trace(Output, IsHashed), maxNodes)
+        {
+            Shell = Shell,
+            Oracles = Oracles,
+            Serializes = serializes,
+            Attackers = attackers,
+        };
 }
 
 /// <summary>The size of a run, where it is drawn.</summary>
