@@ -15,9 +15,6 @@ namespace Akka.Consensus.Journal;
 /// </remarks>
 internal sealed class JournalExtension : IExtension
 {
-    // No group's name has a slash.
-    private const string BorrowedPrefix = "borrowed/";
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     // Maps each data directory to the extension that holds it in this process.
@@ -28,6 +25,10 @@ internal sealed class JournalExtension : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly string _directory;
     private readonly Lock _gate = new();
+
+    // Random, so that no stored persistence id begins with it.
+    private readonly string _borrowedPrefix = $"borrowed-{Guid.NewGuid():N}-";
+    private int _loans;
     private bool _isClosing;
 
     private JournalExtension(ExtendedActorSystem system, IJournalStore store)
@@ -74,7 +75,7 @@ internal sealed class JournalExtension : IExtension
     /// <returns>A journal with a new prefix, so that no late request of an earlier loan reaches it.</returns>
     public OpenJournal OpenBorrowed(IJournalStore store)
     {
-        var journal = new OpenJournal(_system, store, $"{BorrowedPrefix}{Guid.NewGuid():N}/");
+        var journal = new OpenJournal(_system, store, $"{_borrowedPrefix}{Interlocked.Increment(ref _loans)}/");
         return _borrowed[journal.Prefix] = journal;
     }
 
@@ -86,8 +87,8 @@ internal sealed class JournalExtension : IExtension
     }
 
     /// <summary>The journal of a role; null if its seat was borrowed, and is released.</summary>
-    public OpenJournal? Find(string persistenceId) => persistenceId.StartsWith(BorrowedPrefix, StringComparison.Ordinal)
-        ? _borrowed.GetValueOrDefault(persistenceId[..(persistenceId.LastIndexOf('/') + 1)])
+    public OpenJournal? Find(string persistenceId) => persistenceId.StartsWith(_borrowedPrefix, StringComparison.Ordinal)
+        ? _borrowed.GetValueOrDefault(persistenceId[..(persistenceId.IndexOf('/', StringComparison.Ordinal) + 1)])
         : Own;
 
     /// <exception cref="IOException">The role's seat was borrowed, and is released.</exception>
