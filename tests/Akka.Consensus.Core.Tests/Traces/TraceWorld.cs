@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
@@ -249,7 +250,7 @@ internal sealed class TraceWorld
         {
             act();
         }
-        catch (Exception e) when (e is InvariantException or ForeignJournalException or AmnesiaException)
+        catch (Exception e) when (RoleDriver.IsFatal(e))
         {
             Report.Note(process.Name, $"stops: {e.Message.Split(". ")[0]}");
             Crash((Node)process, 0);
