@@ -87,7 +87,7 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("commits that a ledger does not hear of", CommitProtocol.TwoPhase, new CommitsNotTold(), 50, "money"),
         New("half-deleted rows refused", CommitProtocol.TwoPhase, new HalfDeletedRowsRefused(), 50, "journal"),
         New("half-deleted votes refused", CommitProtocol.PaxosCommit, new HalfDeletedRowsRefused(), 50, "journal"),
-        New("replacing row deleted", CommitProtocol.TwoPhase, new ReplacingRowDeleted(), 50, "journal"),
+        New("replacing row deleted", CommitProtocol.TwoPhase, new ReplacingRowDeleted(), 500, "journal"),
         New("rows not checked", CommitProtocol.PaxosCommit, new RowsNotChecked(), 2000, "D1"),
         New("told before logged, seen by its harm", CommitProtocol.TwoPhase, new ToldBeforeLogged(), 1000, "AC1"),
         New("abort not stored, seen by its harm", CommitProtocol.TwoPhase, new AbortNotStored(), 1000, "AC1"),
