@@ -60,7 +60,7 @@ internal sealed class SeatStore : IJournalStore
 
     public void ReportRetries(Action<string> report) => _table.Retrying = problem =>
     {
-        // After the loss of the seat, no attempt can succeed, and that loss has its own message.
+        // After the hold has ended, no attempt can succeed, and that end has its own message.
         if (!Hold.Lost.IsCompleted)
             report(problem);
     };
