@@ -59,8 +59,8 @@ public sealed class DeferredMessagesSpec : TestBed
         var told = new BlockingCollection<object>();
         router.Add(Role.Proposer, system.ActorOf(Props.Create(() => new Collector(told))));
         CountingJournal.Batches.Clear();
-        var role = system.ActorOf(RoleActor.PropsOf(
-            Role.Acceptor, _ => new RoleIncarnation(new SendingRole(), new RoleHooks()), consensus, router, JournalExtension.Get(system).Own));
+        var role = system.ActorOf(RoleActor.PropsOf(Role.Acceptor, _ => new RoleIncarnation(new SendingRole(), new RoleHooks()),
+            consensus, router, JournalExtension.Get(system).Own));
 
         for (var i = 1; i <= 20; i++)
         {
