@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;

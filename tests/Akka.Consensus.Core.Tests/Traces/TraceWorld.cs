@@ -2,10 +2,8 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Leader;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Log;
 

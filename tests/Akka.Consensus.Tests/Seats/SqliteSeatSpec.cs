@@ -1,6 +1,4 @@
-using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Actors.Restoring;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
@@ -8,7 +6,6 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
-using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;
 using Akka.Hosting;
