@@ -26,4 +26,15 @@ public sealed class ProcessFilesSpec : TestBed
         asking.Sweep(holders: []);
         Assert.Equal(3 - proven.Length, Directory.GetFiles(asking.Folder).Length);
     }
+
+    [Fact]
+    public void A_renamed_file_should_not_prove_the_exit_of_another_process()
+    {
+        using ProcessFiles exited = new(Folder, "group", process: 1), asking = new(Folder, "group", process: 3);
+        exited.Dispose();
+
+        File.Move(Path.Combine(asking.Folder, "0000000000000001.lock"), Path.Combine(asking.Folder, "0000000000000002.lock"));
+
+        Assert.Empty(asking.FindExited([2]));
+    }
 }

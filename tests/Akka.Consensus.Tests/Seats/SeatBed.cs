@@ -1,0 +1,93 @@
+using Akka.Configuration;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Tests.Journal;
+using Akka.Hosting;
+using Akka.Persistence.Sql.Hosting;
+
+namespace Akka.Consensus.Tests.Seats;
+
+/// <summary>The base of specs whose replicas share one SQLite database, and whose statements can be disturbed.</summary>
+public abstract class SeatBed : TestBed
+{
+    protected const string Provider = "SQLite.MS";
+
+    private readonly List<Replica> _replicas = [];
+
+    protected string Connection => SqliteDatabase();
+
+    private protected StatementFaults Faults { get; } = new();
+
+    public override async Task DisposeAsync()
+    {
+        (Faults.IsAway, Faults.Observer) = (false, null);
+        await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
+        await base.DisposeAsync();
+    }
+
+    private protected static NodeId IdOf(Config chosen) => new(chosen.GetString("akka.consensus.node-id"));
+
+    /// <summary>After it has recorded its address and its group, a sole voter does not change the table by itself.</summary>
+    private protected static Task UntilIdleAsync(Replica voter) => UntilAsync(async () => await voter.TokenAsync() > 0
+        && voter.Keeper.Read(holder => holder.View.Table) is { Seats: [{ Address: not "" }] } table
+        && table.Revision == voter.Consensus.Peers.Identity.Membership.Revision);
+
+    /// <summary>The seat of a learner that crashed, and that the group has removed.</summary>
+    private protected static async Task<Seat> AddRemovedSeatAsync(Replica voter, long generation = 0)
+    {
+        await UntilIdleAsync(voter);
+        return ChangeTable(voter, table => table.With(Seat.Create(index: 1, generation, process: 2, table.Next) with
+        {
+            TakenIn = table.Next,
+            IsRemoved = true,
+        })).Seats[1];
+    }
+
+    /// <summary>Writes the next row as another process would.</summary>
+    private protected static SeatTable ChangeTable(Replica replica, Func<SeatTable, SeatTable> change)
+    {
+        var table = change(replica.Keeper.Read(holder => holder.View.Table));
+        Insert(replica, SeatTable.Stream, table.Next, table.ToRow());
+        return table;
+    }
+
+    private protected static void Insert(Replica replica, string stream, long number, byte[] row)
+    {
+        var events = replica.Keeper.Plugins.OpenEvents("other-process");
+        events.Write(stream, (number, row));
+        events.Thread.Close();
+    }
+
+    /// <summary>Waits until a holder has repaired something, without waiting for its next regular count of all rows.</summary>
+    private protected static Task UntilRepairedAsync(Replica replica, Func<bool> isRepaired) => UntilAsync(() =>
+    {
+        replica.Keeper.Read(holder =>
+        {
+            holder.Repair.RequestAudit();
+            return Done.Instance;
+        });
+        replica.Keeper.WakeUp();
+        return isRepaired();
+    });
+
+    /// <summary>Runs a statement, and returns its first value.</summary>
+    protected object? Execute(string sql) => SqlitePluginSpec.Execute(Connection, sql);
+
+    /// <summary>Chooses a seat without starting its node. The caller releases it.</summary>
+    protected Task<Config> ChooseSeatAsync()
+    {
+        Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
+        return Task.Run(() => Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+    }
+
+    /// <param name="settings">Go below <c>akka.consensus</c>.</param>
+    /// <param name="faults">Null for <see cref="Faults"/>.</param>
+    private protected async Task<Replica> StartAsync(string settings = "", StatementFaults? faults = null)
+    {
+        var replica = await Replica.StartAsync(akka => akka.AddSetup((faults ?? Faults).Setup).WithSqlPersistence(Connection, Provider),
+            Path.Combine(Folder, Guid.NewGuid().ToString("N")), settings);
+        lock (_replicas)
+            _replicas.Add(replica);
+        return replica;
+    }
+}

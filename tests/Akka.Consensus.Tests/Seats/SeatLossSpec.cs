@@ -1,0 +1,70 @@
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Tests.Journal;
+using Akka.Remote.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Seats;
+
+/// <summary>What a node contributes to the record of lost rows, from which the wait after a rollback follows (rule 11).</summary>
+[Trait("Tier", "gate")]
+public sealed class SeatLossSpec : SeatBed
+{
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+
+    [Fact]
+    public async Task A_record_should_have_the_session_of_a_client_that_is_longer_than_the_nodes_own()
+    {
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var contact = Cluster.Cluster.Get(replica.System).SelfAddress.ToString();
+        var client = await StartHostAsync(TestHost.Create(akka => akka.WithRemoting("127.0.0.1", 0)
+            .WithConsensus(new ConsensusOptions { ContactPoints = [contact], SessionTimeToLive = Longest })));
+        await using var held = await ReplicatedLocks.Get(client.System()).Get("held").AcquireAsync(Patience);
+        await UntilTheKeeperKnowsAsync(replica);
+
+        Assert.Equal(Longest, (await LoseRowAsync(replica)).LongestSession);
+    }
+
+    [Fact]
+    public async Task A_record_should_have_the_configured_session_ttl_if_the_node_knows_no_session()
+    {
+        var replica = await StartAsync("client.session-ttl = 5m");
+        await replica.UntilVotersAsync(1);
+        await UntilTheKeeperKnowsAsync(replica);
+
+        Assert.Equal(Longest, (await LoseRowAsync(replica)).LongestSession);
+    }
+
+    [Fact]
+    public async Task Lost_votes_should_mark_a_seat_as_damaged_only_if_the_group_has_kept_them()
+    {
+        var (replica, amnesia) = (await StartAsync(), new AmnesiaException("Another node remembers later votes."));
+        await UntilIdleAsync(replica);
+
+        replica.Consensus.Setup.MarkDamaged(amnesia);
+        Assert.False(replica.Keeper.Farewell.IsDamaged);
+
+        Assert.True((await LoseRowAsync(replica)).IsRepaired);
+        replica.Consensus.Setup.MarkDamaged(amnesia);
+        Assert.True(replica.Keeper.Farewell.IsDamaged);
+    }
+
+    /// <summary>The keeper reads the node's status once in each step.</summary>
+    private static Task UntilTheKeeperKnowsAsync(Replica replica)
+    {
+        return UntilAsync(() => Known() == Longest, () => $"a longest session of {Known()}");
+
+        TimeSpan Known() => replica.Keeper.Read(holder => holder.Node.LongestSession);
+    }
+
+    private async Task<DataLoss> LoseRowAsync(Replica replica)
+    {
+        await PluginVoterSpec.WriteRowAsync(JournalExtension.Get(replica.System).Journal);
+        Execute("DELETE FROM journal WHERE persistence_id LIKE '%/role'");
+        await UntilRepairedAsync(replica, () => Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%/role'") is 1L);
+        return replica.Keeper.Read(holder => holder.View.Table.Loss!);
+    }
+}

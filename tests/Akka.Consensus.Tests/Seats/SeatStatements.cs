@@ -1,0 +1,62 @@
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Consensus.Actors.Seats;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Plugin;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Seats;
+
+/// <summary>Executes single statements of a seat on a database, without a seat or a node that could send others.</summary>
+internal sealed class SeatStatements : IDisposable
+{
+    private readonly StatementRunner _runner;
+
+    public SeatStatements(Config plugins, string group = "default", StatementInterceptor? interceptor = null)
+    {
+        Plugins = new SeatPlugins(plugins, ActorSystemSetup.Empty, new JournalSettings(JournalSettings.File, "", "", ""), group);
+        Plugins.Prepare();
+        (Events, Snapshots) = (Plugins.OpenEvents("statements"), Plugins.OpenSnapshots());
+        _runner = new StatementRunner(Events, Snapshots, Plugins.Format)
+        {
+            ExecuteDirectly = Plugins.ExecuteDirectly,
+            Interceptor = interceptor,
+        };
+    }
+
+    public SeatPlugins Plugins { get; }
+
+    public PluginEvents Events { get; }
+
+    public PluginSnapshots Snapshots { get; }
+
+    /// <summary>Consecutive rows, each of which contains the lowest byte of its number.</summary>
+    public static InsertRows Insert(string stream, int first, int count = 1) =>
+        new(new RowBatch(stream, first, [.. Enumerable.Range(first, count).Select(number => new[] { (byte)number })]));
+
+    public static CheckSeats Update(string stream, long number) => new([]) { Update = new RowUpdate(stream, number, Patience) };
+
+    /// <returns>The statement, with its result or its failure.</returns>
+    public T Try<T>(T statement)
+        where T : Statement
+    {
+        _runner.Run([statement]);
+        return statement;
+    }
+
+    /// <summary>The same for a statement that must succeed.</summary>
+    public T Run<T>(T statement)
+        where T : Statement
+    {
+        Assert.Null(Try(statement).Failure);
+        return statement;
+    }
+
+    public void Dispose()
+    {
+        Events.Thread.Close();
+        Snapshots.Thread.Close();
+        Plugins.Dispose();
+    }
+}
