@@ -1,6 +1,9 @@
+using Akka.Actor;
 using Akka.Consensus.Actors.Seats;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Serialization;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;
@@ -19,19 +22,30 @@ public sealed class SeatHoldSpec : SeatBed
     }
 
     [Fact]
-    public async Task A_client_should_get_no_response_to_a_read_from_the_moment_at_which_the_hold_lapses()
+    public async Task A_client_should_get_no_response_from_the_moment_at_which_the_hold_lapses()
     {
         var replica = await StartAsync("seats.takeover-wait = 5s");
-        await replica.Locks.ListAsync("a", timeout: Patience);
+        await replica.UntilVotersAsync(1);
+        var (name, client) = (new ClientId("client"), new Receiver(replica.System));
+        var inlet = replica.Consensus.Peers.Routes.At(((ExtendedActorSystem)replica.System).Provider.DefaultAddress, Role.Proposer);
+        await UntilAsync(() => RespondsAsync(inlet, id: 1));
+        var proposer = client.LastSender!;
 
         Faults.IsAway = true;
 
         // After a failure, a statement that was still under way cannot confirm the hold by itself.
         await UntilAsync(() => replica.Keeper.Read(holder => holder.Failure is not null && JournalHold.Now >= holder.HeldUntil));
         Assert.False(replica.Keeper.Hold.IsConfirmed);
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => replica.Locks.ListAsync("a", timeout: TimeSpan.FromSeconds(1)));
+        Assert.False(await RespondsAsync(proposer, id: 2));
         Faults.IsAway = false;
-        await replica.Locks.ListAsync("a", timeout: Patience);
+        await UntilAsync(() => RespondsAsync(proposer, id: 3));
+
+        // The status needs no write, so only the hold can keep it back.
+        async Task<bool> RespondsAsync(IActorRef role, long id)
+        {
+            await client.SendAsync(role, new Packet(RoleAddress.Client(name), new StatusQuery(name, id)));
+            return client.Messages.OfType<StatusAnswer>().Any(status => status.Id == id);
+        }
     }
 
     [Fact]

@@ -8,11 +8,22 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;
 
-/// <summary>What a node contributes to the record of lost rows, from which the wait after a rollback follows (rule 11).</summary>
+/// <summary>What a node contributes to the tokens and to the wait after its database has lost rows (rules 8 and 11).</summary>
 [Trait("Tier", "gate")]
 public sealed class SeatLossSpec : SeatBed
 {
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+
+    [Fact]
+    public async Task Tokens_should_begin_above_the_floor_of_the_wall_clock()
+    {
+        // An earlier day, so that a step of this machine's clock does not matter.
+        var floor = BeginEpoch.FloorAt(DateTime.UtcNow.AddDays(-1) - DateTime.UnixEpoch);
+
+        var token = await (await StartAsync()).TokenAsync();
+
+        Assert.InRange(floor, 1, token);
+    }
 
     [Fact]
     public async Task A_record_should_have_the_session_of_a_client_that_is_longer_than_the_nodes_own()

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
