@@ -58,8 +58,10 @@ public sealed class BorrowedHoldSpec : LoanBed
         // Only the borrowed keeper checks these rows, because the thread of their journal waits for its write.
         Faults.Observer = statement =>
         {
-            if (statement is CheckSeats check && check.Ranges.Any(range => range.Stream.StartsWith(seat.Prefix, StringComparison.Ordinal)))
-                throw new InvalidOperationException("The driver has a defect.");
+            if (statement is not CheckSeats check || !check.Ranges.Any(of => of.Stream.StartsWith(seat.Prefix, StringComparison.Ordinal)))
+                return;
+            Faults.Observer = null;
+            throw new InvalidOperationException("The driver has a defect.");
         };
 
         await UntilAsync(() => replica.Consensus.Peers.Borrowed.Find(seat.Id) != router);
