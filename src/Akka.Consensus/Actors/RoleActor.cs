@@ -34,8 +34,10 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly JournalSweeper _sweeper;
     private readonly RoleJournal _journal;
-    private readonly RoleMeter _meter;
     private readonly LogLimit _refusals = new();
+
+    // Null on a borrowed seat, because the metrics describe the process's own node.
+    private readonly RoleMeter? _meter;
     private Pace _pace;
 
     /// <param name="role">The role.</param>
@@ -49,7 +51,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
         (_consensus, _router, _self) = (consensus, router, new RoleAddress(role, router.Node.Value));
         (var storedId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
         PersistenceId = journal.Prefix + storedId;
-        _meter = new RoleMeter(consensus.Settings, RolePaths.NameOf(role));
+        _meter = router.Node == consensus.Settings.NodeId ? new RoleMeter(consensus.Settings, RolePaths.NameOf(role)) : null;
         _backlog = new Backlog(router.Node, consensus.Settings.MaxBacklog, Context.MailboxLength);
         _sweeper = new JournalSweeper(DeleteMessages);
         _driver = new RoleDriver(_self, _core, this, _backlog, _sweeper);
@@ -76,7 +78,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
         var (row, begun) = (_journal.Add(change), RoleMeter.BeginWrite());
         PersistAsync(row, _ =>
         {
-            _meter.Written(begun);
+            _meter?.Written(begun);
             _driver.Written(LastSequenceNr, change);
         });
     }
@@ -93,7 +95,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
 
     void IRoleHost.Send(RoleAddress to, IMessage message)
     {
-        _meter.Sending(message);
+        _meter?.Sending(message);
         _router.Send(_self, Self, to, message);
     }
 
@@ -123,7 +125,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
 
         if (!_backlog.ShouldDrop(packet.From, packet.Message, IsRecovering))
             return base.AroundReceive(receive, message);
-        _meter.Dropped();
+        _meter?.Dropped();
         if (packet.Message is ClientMessage refused)
             Refuse(refused);
         return true;
@@ -164,7 +166,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
         catch (Exception broken)
         {
             // Stop instead of restarting at once: the supervisor restarts the actor after a back-off.
-            _log.Error(broken, "The {0} failed and is restarting: {1}", _self.Role, broken.Message);
+            if (!_hooks.TryAbandonNode(broken))
+                _log.Error(broken, "The {0} failed and is restarting: {1}", _self.Role, broken.Message);
             Context.Stop(Self);
         }
     }
@@ -188,25 +191,25 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
             GiveUp(reason);
         else if (_journal.AsFatalFailure(reason) is { } refusal)
             GiveUp(refusal);
-        else
+        else if (!_hooks.TryAbandonNode(reason))
             base.OnRecoveryFailure(reason, message);
     }
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
-        _meter.WriteFailed();
+        _meter?.WriteFailed();
         if (_self.Role == Role.Acceptor)
             _router.Send(_self, Self, RoleAddress.Proposer(_self.Node), new WriteFailed(2 * _consensus.Settings.MaxBackoff));
         if (_journal.AsFatalFailure(cause) is { } refusal)
             GiveUp(refusal);
-        else
+        else if (!_hooks.TryAbandonNode(cause))
             _log.Error("The {0} could not write to its journal and is restarting: {1}", _self.Role, cause.Message);
     }
 
     /// <summary>By default Akka only logs a rejected event, and the role would continue with a gap in its journal.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        _meter.WriteFailed();
+        _meter?.WriteFailed();
         base.OnPersistRejected(cause, @event, sequenceNr);
         Context.Stop(Self);
     }
@@ -303,13 +306,12 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
     private void GiveUp(Exception reason)
     {
         Context.Stop(Self);
-        if (reason is JournalCorruptException or AmnesiaException)
-        {
-            if (_hooks.TryAbandonJournal(reason))
-                return;
-            reason = _consensus.Setup.MarkDamaged(reason);
-        }
 
+        // A broken invariant is a fault of this process's code, and any other reason concerns only the node's journal.
+        if (reason is not InvariantException && _hooks.TryAbandonNode(reason))
+            return;
+        if (reason is JournalCorruptException or AmnesiaException)
+            reason = _consensus.Setup.MarkDamaged(reason);
         _log.Error(reason is JournalException ? null : reason, "The {0} has stopped permanently. {1}", _self.Role, reason.Message);
         _consensus.Fail($"The {RolePaths.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
     }

@@ -19,17 +19,24 @@ internal sealed class ConsensusSnapshotStore : SnapshotStore
     private readonly ActorSystem _system = Context.System;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
-        CancellationToken cancellationToken) => RunAsync(persistenceId, (table, id) => table.Load(id, _log) is { } snapshot
+    protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
+        CancellationToken cancellationToken)
+    {
+        var journal = JournalExtension.Get(_system).Of(persistenceId);
+        return await journal.LoadSnapshotAsync(journal.StoredId(persistenceId), _log).ConfigureAwait(false) is { } snapshot
             ? new SelectedSnapshot(new SnapshotMetadata(persistenceId, 0, DateTime.MinValue), snapshot)
-            : null);
+            : null;
+    }
 
-    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken) =>
-        RunAsync(metadata.PersistenceId, (table, id) =>
+    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
+    {
+        var journal = JournalExtension.Get(_system).Of(metadata.PersistenceId);
+        return journal.Snapshots.Thread.RunAsync(() =>
         {
-            table.Save(id, snapshot, _log);
+            journal.Snapshots.Save(journal.StoredId(metadata.PersistenceId), snapshot, _log);
             return Done.Instance;
         });
+    }
 
     /// <summary>
     /// Does nothing. After a failed write Akka.Persistence deletes the snapshot with that sequence number. Here all snapshots have the same
@@ -39,10 +46,4 @@ internal sealed class ConsensusSnapshotStore : SnapshotStore
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
         Task.CompletedTask;
-
-    private Task<T> RunAsync<T>(string persistenceId, Func<ISnapshotTable, string, T> work)
-    {
-        var journal = JournalExtension.Get(_system).Of(persistenceId);
-        return journal.Snapshots.Thread.RunAsync(() => work(journal.Snapshots, journal.StoredId(persistenceId)));
-    }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 
 namespace Akka.Consensus.Journal;
 
@@ -8,6 +9,8 @@ namespace Akka.Consensus.Journal;
 /// <param name="prefix">Precedes the persistence ids of the node's roles in Akka, but not in the store.</param>
 internal sealed class OpenJournal(ExtendedActorSystem system, IJournalStore store, string prefix) : IDisposable
 {
+    private Task<object?>? _preloaded;
+
     public IJournalStore Store => store;
 
     public string Prefix => prefix;
@@ -22,6 +25,12 @@ internal sealed class OpenJournal(ExtendedActorSystem system, IJournalStore stor
 
     /// <summary>The persistence id under which a role's rows are stored.</summary>
     public string StoredId(string persistenceId) => persistenceId[prefix.Length..];
+
+    /// <summary>Loads the node's one snapshot before its learner starts, without Akka's time limit and shared circuit breaker.</summary>
+    public Task PreloadSnapshotAsync(string storedId, ILoggingAdapter log) => _preloaded = LoadSnapshotAsync(storedId, log);
+
+    public Task<object?> LoadSnapshotAsync(string storedId, ILoggingAdapter log) =>
+        Interlocked.Exchange(ref _preloaded, null) ?? Snapshots.Thread.RunAsync<object?>(() => Snapshots.Load(storedId, log));
 
     public void Dispose()
     {

@@ -33,9 +33,9 @@ internal class RoleHooks
     {
     }
 
-    /// <summary>Called when the role has found that its journal cannot be trusted.</summary>
-    /// <returns>Whether the process may continue, because the journal is not that of its own node.</returns>
-    public virtual bool TryAbandonJournal(Exception damage) => false;
+    /// <summary>Called when the role stops after a failure other than a broken invariant.</summary>
+    /// <returns>Whether the role's node ends and reports the failure itself, because it is not the process's own node.</returns>
+    public virtual bool TryAbandonNode(Exception failure) => false;
 
     /// <summary>Called when the actor has stopped.</summary>
     public virtual void Stopped()

@@ -25,7 +25,7 @@ internal sealed class BorrowedNode : ISeatUser
     private readonly Router _router;
     private readonly Dictionary<Role, IActorRef> _roles = [];
 
-    // Completes when the first role stops, with the damage that it has found, if any.
+    // Completes when the first role stops, with its failure if it knows one.
     private readonly TaskCompletionSource<Exception?> _stopped = new();
     private Task<bool>? _handOver;
 
@@ -111,6 +111,10 @@ internal sealed class BorrowedNode : ISeatUser
         // A role finds damage again, and describes it.
         if (loading.Result is { } failure && JournalFailures.FindDamage(failure, store.IsDamage) is null)
             throw failure;
+        var snapshot = journal.PreloadSnapshotAsync(RoleActor.PersistenceOf(_consensus.Settings.Group, Role.Learner).Id, _log);
+        if (!TryAwait(snapshot))
+            return;
+        snapshot.GetAwaiter().GetResult();
         _consensus.Peers.Borrowed.Add(Id, _router);
         foreach (var (role, newCore) in roles)
         {
@@ -121,10 +125,11 @@ internal sealed class BorrowedNode : ISeatUser
         // An actor whose constructor fails calls no hook.
         if (!TryAwait(Task.WhenAny([_stopped.Task, .. _roles.Values.Select(role => role.WatchAsync())])))
             return;
-        if (_stopped.Task is { IsCompleted: true, Result: { } damage })
-            _log.Error("The borrowed seat {0} cannot vote. {1}", _loan.Seat.Name, SeatDamage.Mark(_keeper, damage).Message);
+        var cause = _stopped.Task.IsCompleted ? _stopped.Task.Result : null;
+        if (cause is JournalCorruptException or AmnesiaException)
+            _log.Error("The borrowed seat {0} cannot vote. {1}", _loan.Seat.Name, SeatDamage.Mark(_keeper, cause).Message);
         else
-            Report("One of its roles has stopped.");
+            Report(cause?.Message ?? "One of its roles has stopped.");
     }
 
     private RoleIncarnation Begin(IRole core) => new(core, new Hooks(this, core));
@@ -175,9 +180,9 @@ internal sealed class BorrowedNode : ISeatUser
             node._keeper.WakeUp();
         }
 
-        public override bool TryAbandonJournal(Exception damage)
+        public override bool TryAbandonNode(Exception failure)
         {
-            node._stopped.TrySetResult(damage);
+            node._stopped.TrySetResult(failure);
             return true;
         }
 
