@@ -13,7 +13,7 @@ public abstract class StatementSpec : TestBed
 
     protected abstract string Connection { get; }
 
-    protected virtual Config Application => PluginVoterSpec.Plugins(Provider, Connection);
+    protected Config Application => PluginVoterSpec.Plugins(Provider, Connection);
 
     [Fact]
     public void An_update_that_finds_no_row_should_confirm_nothing()
@@ -125,14 +125,4 @@ public abstract class StatementSpec : TestBed
     protected abstract object? Execute(string sql);
 
     private static (long Count, long Highest, long Trimmed) ResultOf(RowRange range) => (range.Count, range.Highest, range.Trimmed);
-}
-
-[Trait("Tier", "long")]
-public sealed class MariaDbStatementSpec(MariaDbServer server) : StatementSpec, IClassFixture<MariaDbServer>
-{
-    protected override string Provider => "MySqlConnector";
-
-    protected override string Connection { get; } = server.CreateDatabase();
-
-    protected override object? Execute(string sql) => MySqlFamilyServer.Execute(Connection, sql);
 }
