@@ -37,4 +37,13 @@ public sealed class ProcessFilesSpec : TestBed
 
         Assert.Empty(asking.FindExited([2]));
     }
+
+    [Fact]
+    public void A_file_system_that_is_not_known_to_keep_locks_should_give_no_identity()
+    {
+        // Other systems have no identities at all.
+        using var file = File.OpenHandle(OperatingSystem.IsLinux() ? "/proc/version" : typeof(ProcessFiles).Assembly.Location);
+
+        Assert.Null(Files.FileIdentity.Of(file));
+    }
 }
