@@ -59,7 +59,7 @@ public abstract class SeatBed : TestBed
     }
 
     /// <summary>Waits until a holder has repaired something, without waiting for its next regular count of all rows.</summary>
-    private protected static Task UntilRepairedAsync(Replica replica, Func<bool> isRepaired) => UntilAsync(() =>
+    private protected static Task UntilRepairedAsync(Replica replica, Func<bool> hasRows) => UntilAsync(() =>
     {
         replica.Keeper.Read(holder =>
         {
@@ -67,7 +67,9 @@ public abstract class SeatBed : TestBed
             return Done.Instance;
         });
         replica.Keeper.WakeUp();
-        return isRepaired();
+
+        // Rewritten rows count only when an audit has found them. Until then, each load and write fails.
+        return hasRows() && !replica.Keeper.Read(holder => holder.Repair.IsIncomplete);
     });
 
     /// <summary>Runs a statement, and returns its first value.</summary>
