@@ -210,7 +210,9 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
         {
             wallet.Purse.Note = 2;
             wallet.SaveSnapshot("own");
-            System.Stop(Actor);
+
+            // As Context.Stop does. System.Stop asks the guardian, and the write may end before the guardian acts.
+            ((IInternalActorRef)Actor).Stop();
         }));
 
         await log.FirstAsync<Warning>("ConvertedWallet was stopped before");
