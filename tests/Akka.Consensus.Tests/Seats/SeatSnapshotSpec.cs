@@ -75,6 +75,20 @@ public sealed class SeatSnapshotSpec : SeatBed
     }
 
     [Fact]
+    public async Task A_load_that_the_database_fails_should_not_count_as_a_missing_snapshot()
+    {
+        var replica = await StartVoterAsync();
+        await SaveAsync(replica, mebibytes: 1);
+        Execute("ALTER TABLE snapshot RENAME COLUMN manifest TO hidden");
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => LoadAsync(replica));
+
+        Execute("ALTER TABLE snapshot RENAME COLUMN hidden TO manifest");
+        Assert.Contains("no such column", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(1, await LoadAsync(replica));
+    }
+
+    [Fact]
     public async Task A_load_should_fail_if_the_primary_has_a_later_snapshot_than_the_one_that_was_read()
     {
         var (replica, written) = (await StartVoterAsync(), new TaskCompletionSource());
