@@ -49,6 +49,12 @@ public static class Program
             return 0;
         }
 
+        if (arguments is [Docs.WithoutAkkaSpec.Command, .. var urls])
+        {
+            await Manual.WithoutAkka.RunAsync(urls);
+            return 0;
+        }
+
         if (arguments is [Docs.InventoryNode.Command, var node])
         {
             await JsonSerializer.Deserialize<Docs.InventoryNode>(node)!.RunAsync();

@@ -90,8 +90,17 @@ public sealed partial class DocsSpec
         Assert.Empty(Pages.Except(LinksOf("README.md").Select(link => link.Split('#')[0])));
     }
 
-    [Fact(DisplayName = "A package's README should have no relative link, which is dead on the package's page")]
-    public void A_packages_README_should_have_no_relative_link() => Assert.Empty(PackageReadmes.SelectMany(LinksOf));
+    [Fact(DisplayName = "A package's README should link to the manual, and only in the form that packing makes absolute")]
+    public void A_packages_README_should_link_to_the_manual() => Assert.All(PackageReadmes, readme =>
+    {
+        Assert.Contains(LinksOf(readme), link => link.StartsWith("../../docs/", StringComparison.Ordinal));
+        Assert.All(LinksOf(readme), link => Assert.StartsWith("../../", link, StringComparison.Ordinal));
+    });
+
+    [Fact(DisplayName = "The table of packages should name every package")]
+    public void The_table_of_packages_should_name_every_package() => Assert.All(
+        PackageReadmes.Select(readme => Page(readme).Split('\n')[0].TrimStart('#', ' ')),
+        package => Assert.Contains($"`{package}`", Page("docs/reference/hosting.md").Split("\n## ")[1], StringComparison.Ordinal));
 
     [Fact(DisplayName = "Every link of the manual to a file or a heading should lead there")]
     public void Every_link_should_lead_there() => Assert.Empty(
