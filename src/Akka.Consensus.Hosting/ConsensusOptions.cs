@@ -7,7 +7,7 @@ public sealed class ConsensusOptions
     public string? Group { get; set; }
 
     /// <summary>
-    /// Preview. Keeps this node's id and journal in the tables of the application's Akka.Persistence.Sql plugins. The node then needs no
+    /// Keeps this node's id and journal in the tables of the application's Akka.Persistence.Sql plugins. The node then needs no
     /// <see cref="Name"/>, <see cref="Peers"/> or volume. Call <c>WithSqlPersistence</c> before <c>WithConsensus</c>.
     /// </summary>
     public bool? InDatabase { get; set; }
