@@ -48,6 +48,65 @@ public sealed class MutableCommandSpec : EntitySpec
         Assert.Equal(11, total);
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    public async Task An_event_that_a_handler_applies_should_not_overtake_an_earlier_one(int coins, bool appliesBoth)
+    {
+        if (coins > 0)
+            await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
+
+        var total = await RunAsync((till, turn) =>
+        {
+            if (appliesBoth)
+                till.Drawer.Empty();
+            turn.Persist("emptied", _ => { });
+            till.Drawer.Take(10);
+            turn.Persist(new PayIn("", 10), _ => till.Reply());
+        });
+
+        await RestartAsync<Till>();
+        Assert.Equal((10, 10), (total, await BalanceAsync()));
+    }
+
+    [Fact]
+    public async Task A_repeated_event_that_the_next_one_overwrites_should_not_be_applied_again()
+    {
+        await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
+
+        var total = await RunAsync((till, turn) =>
+        {
+            till.Drawer.Take(1);
+            till.Drawer.Empty();
+            turn.Persist(One, _ => { });
+            turn.Persist("emptied", _ => till.Reply());
+        });
+
+        Assert.Equal(0, total);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_repeat_after_a_first_event_without_an_effect_should_count_once(bool closes)
+    {
+        var total = await RunAsync((till, turn) =>
+        {
+            var drawer = till.Drawer;
+            turn.Persist("noted", _ => { });
+            if (closes)
+                drawer.Close();
+            else
+                drawer.Take(1);
+            if (Record.Exception(() => turn.Persist<object>(closes ? "closed" : One, _ => till.Reply())) is not null)
+                till.Reply(-1);
+        });
+
+        Assert.Equal((1, 2), (total, Node.CountEvents(Id)));
+    }
+
     [Fact]
     public async Task A_cache_that_is_filled_after_a_repeat_should_not_count_as_another_change()
     {
@@ -297,6 +356,12 @@ public sealed class MutableCommandSpec : EntitySpec
             IsClosed = true;
         }
 
+        public void Empty()
+        {
+            Coins.Clear();
+            _summed = default;
+        }
+
         public void Note(string text) => (_notes ??= []).Add(text);
 
         public long CountNotes() => _notes?.Count ?? 0;
@@ -355,6 +420,8 @@ public sealed class MutableCommandSpec : EntitySpec
                 state.Take(paid.Amount);
             if (formerEvent is "closed")
                 state.Close();
+            if (formerEvent is "emptied")
+                state.Empty();
             if (formerEvent is Noted noted)
                 state.Note(noted.Text);
             return formerEvent is Rounded rounded ? state.With(rounded) : state;

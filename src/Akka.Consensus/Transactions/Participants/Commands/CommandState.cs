@@ -31,6 +31,9 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
     /// <summary>Whether the core's latest state may have a repeat, or lack a change.</summary>
     public bool IsUnsettled => IsInTurn || (_hasDiverged && core.IsWriting);
 
+    // Events without an effect may make no copy, so a change in place then reaches the state of the next event too.
+    private bool IsLatestVisible => ReferenceEquals(core.Latest, core.State);
+
     public TState Expose()
     {
         if (IsInTurn || _pending.Count > 0)
@@ -66,13 +69,15 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
 
         // A changed state may have the events already, and refuse them. So they are tried on the one before, if they fit that.
         var before = FindRepeat(added);
-        var prepared = core.IsWriting ? null : before is TState start && Fits(start) ? code.Fold(start) : code.NextFold;
+        var prepared = core.IsWriting && !IsLatestVisible ? null
+            : before is TState start && Fits(start) ? code.Fold(start)
+            : code.NextFold;
         core.AddEvents(events, ApplyNext);
         added.ForEach(_pending.Enqueue);
-        if (_hasDiverged)
+        if (_hasDiverged || IsLatestVisible)
             guard.Watch();
 
-        bool Fits(TState state) => TryGet<object?>(() => events.Aggregate(ObjectCopy.Of(state), code.ApplyInPlace)) is not null;
+        bool Fits(TState state) => After(state, added) is not null;
 
         TState ApplyNext(TState state, object each)
         {
@@ -151,12 +156,25 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
 
         // The rest of the command may need the effect of an early repeat, so that stays, and takes the place of ours.
         List<PendingEvent> open = [.. _pending.Where(pending => !pending.IsApplied)];
-        List<PendingEvent>[] candidates = open is [] || added is [] ? [[.. open, .. added]] : [added, open, [.. open, .. added]];
+        List<PendingEvent> all = [.. open, .. added];
+        List<PendingEvent>[] candidates = open is [] || added is [] ? [all] : [all, open, added];
         var early = Array.Find(candidates,
             events => events is [_, ..] && guard.IsRepeat(before, events.Select(pending => pending.Event), mayLackResult: false));
+
+        // The earlier events must not be applied after the added ones, because a replay follows the journal's order.
+        if (early == added && After(before, all) is TState ordered)
+        {
+            core.Correct(ordered);
+            early = all;
+        }
+
         early?.ForEach(pending => pending.IsApplied = true);
         return early is not null;
     }
+
+    /// <returns>A copy of the state with the events; null if it refuses one.</returns>
+    private object? After(TState state, List<PendingEvent> events) =>
+        TryGet<object?>(() => events.Select(pending => pending.Event).Aggregate(ObjectCopy.Of(state), code.ApplyInPlace));
 
     private sealed class PendingEvent(object stored)
     {
