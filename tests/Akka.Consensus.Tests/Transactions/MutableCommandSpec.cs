@@ -245,6 +245,24 @@ public sealed class MutableCommandSpec : EntitySpec
     }
 
     [Fact]
+    public async Task A_snapshot_for_the_former_class_should_lack_a_later_repeat()
+    {
+        await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
+
+        var reply = await SaveAsync((till, turn) =>
+        {
+            var drawer = till.Drawer;
+            till.SaveAndReply(drawer);
+            drawer.Take(1);
+            turn.Persist(One, _ => { });
+        });
+
+        Assert.IsType<SaveSnapshotSuccess>(reply);
+        await RestartAsync<Till>();
+        Assert.Equal(2, await BalanceAsync());
+    }
+
+    [Fact]
     public async Task A_snapshot_that_is_derived_from_a_repeat_should_not_be_stored()
     {
         var reply = await SaveAsync((till, turn) => turn.Persist(One, _ =>

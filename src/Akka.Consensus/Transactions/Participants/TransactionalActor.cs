@@ -270,7 +270,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// The argument lacks the votes and ids. So it is stored only while the former class may run: see <see cref="SupportsFormerClass"/>.
     /// Afterwards the actor stores its own snapshot instead, which has <see cref="State"/> as the running handler or callback leaves it.
     /// </remarks>
-    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(_visible.Correct(snapshot)));
+    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(_visible.Correct(Detach(snapshot))));
 
     /// <summary>Deletes events once a snapshot replaces them, and replies as Akka's method does.</summary>
     /// <remarks>
@@ -372,6 +372,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     object? IEntityActor<TState>.ResultOf(TState state, object operation) => WithState(state, () => ResultOf(state, operation));
 
     TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
+
+    // The store serializes the argument later, when a handler may already have applied its next event to that state.
+    private object Detach(object snapshot) =>
+        OwnRecovery.IsConverting && MayChangeStateInPlace && ReferenceEquals(snapshot, _core.State) ? ObjectCopy.Of(snapshot) : snapshot;
 
     // No further message may arrive that would start the snapshot.
     private void Request(Action request)
