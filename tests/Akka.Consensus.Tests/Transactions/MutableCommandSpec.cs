@@ -108,6 +108,23 @@ public sealed class MutableCommandSpec : EntitySpec
     }
 
     [Fact]
+    public async Task A_callback_that_applies_each_event_after_storing_it_should_count_each_once_if_one_equals_its_own()
+    {
+        await RunAsync((till, turn) => turn.Persist(One, _ =>
+        {
+            foreach (var amount in new[] { 1, 10, 100 })
+            {
+                turn.Persist(new PayIn("", amount), _ => { });
+                till.Drawer.Take(amount);
+            }
+
+            till.Reply();
+        }));
+
+        Assert.Equal(112, await BalanceAsync());
+    }
+
+    [Fact]
     public async Task A_cache_that_is_filled_after_a_repeat_should_not_count_as_another_change()
     {
         var seen = await RunAsync((till, turn) =>

@@ -157,15 +157,19 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
         // The rest of the command may need the effect of an early repeat, so that stays, and takes the place of ours.
         List<PendingEvent> open = [.. _pending.Where(pending => !pending.IsApplied)];
         List<PendingEvent> all = [.. open, .. added];
-        List<PendingEvent>[] candidates = open is [] || added is [] ? [all] : [all, open, added];
+
+        // If an event of this callback was taken for its own and undone, the state lacks it before the last one.
+        var last = _doubled is not null && open.Count > 1 ? open[^1..] : [];
+        List<PendingEvent>[] candidates = open is [] || added is [] ? [all, last] : [all, open, last, added];
         var early = Array.Find(candidates,
             events => events is [_, ..] && guard.IsRepeat(before, events.Select(pending => pending.Event), mayLackResult: false));
 
-        // The earlier events must not be applied after the added ones, because a replay follows the journal's order.
-        if (early == added && After(before, all) is TState ordered)
+        // The earlier events must not be applied after these, because a replay follows the journal's order.
+        var complete = early == added ? all : early == last ? open : null;
+        if (complete is not null && After(before, complete) is TState ordered)
         {
             core.Correct(ordered);
-            early = all;
+            (early, code.NextFold) = (complete, null);
         }
 
         early?.ForEach(pending => pending.IsApplied = true);
