@@ -280,6 +280,22 @@ public sealed class MutableCommandSpec : EntitySpec
     }
 
     [Fact]
+    public async Task A_snapshot_for_the_former_class_should_lack_pending_events_that_the_handler_has_not_applied()
+    {
+        var reply = await SaveAsync((till, turn) =>
+        {
+            turn.Persist(One, _ => till.SaveAndReply(till.Drawer));
+            turn.Persist(new PayIn("", 10), _ => { });
+            till.Drawer.IsSigned = true;
+            turn.Persist("signed", _ => { });
+        });
+
+        Assert.IsType<SaveSnapshotSuccess>(reply);
+        await RestartAsync<Till>();
+        Assert.Equal(11, await BalanceAsync());
+    }
+
+    [Fact]
     public async Task A_snapshot_that_is_derived_from_a_repeat_should_not_be_stored()
     {
         var reply = await SaveAsync((till, turn) => turn.Persist(One, _ =>
@@ -379,6 +395,8 @@ public sealed class MutableCommandSpec : EntitySpec
 
         public bool IsClosed { get; set; }
 
+        public bool IsSigned { get; set; }
+
         public int Visits { get => _visits; set => _visits = value; }
 
         public long Total => (_summed = _summed.Count == Coins.Count ? _summed : (Coins.Count, Coins.Sum())).Sum;
@@ -455,6 +473,8 @@ public sealed class MutableCommandSpec : EntitySpec
                 state.Take(paid.Amount);
             if (formerEvent is "closed")
                 state.Close();
+            if (formerEvent is "signed")
+                state.IsSigned = true;
             if (formerEvent is "emptied")
                 state.Empty();
             if (formerEvent is Noted noted)

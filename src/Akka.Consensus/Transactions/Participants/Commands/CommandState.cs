@@ -164,9 +164,10 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
         var early = Array.Find(candidates,
             events => events is [_, ..] && guard.IsRepeat(before, events.Select(pending => pending.Event), mayLackResult: false));
 
-        // The earlier events must not be applied after these, because a replay follows the journal's order.
+        // A replay follows the journal's order. If that matters, the earlier events are applied now, although they are not yet durable.
         var complete = early == added ? all : early == last ? open : null;
-        if (complete is not null && After(before, complete) is TState ordered)
+        if (complete is not null && After(before, complete) is TState ordered
+            && (early == last || !StateGuard<TState>.AreEqual(ordered, After(core.State, open), isLenient: false)))
         {
             core.Correct(ordered);
             (early, code.NextFold) = (complete, null);
