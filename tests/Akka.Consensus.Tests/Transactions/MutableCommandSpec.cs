@@ -261,15 +261,17 @@ public sealed class MutableCommandSpec : EntitySpec
         }
     }
 
-    [Fact]
-    public async Task A_snapshot_for_the_former_class_should_lack_a_later_repeat()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_snapshot_for_the_former_class_should_lack_a_later_repeat(bool isWrapped)
     {
         await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
 
         var reply = await SaveAsync((till, turn) =>
         {
             var drawer = till.Drawer;
-            till.SaveAndReply(drawer);
+            till.SaveAndReply(isWrapped ? new Counted(drawer.Coins) : drawer);
             drawer.Take(1);
             turn.Persist(One, _ => { });
         });
@@ -376,6 +378,8 @@ public sealed class MutableCommandSpec : EntitySpec
 
     private sealed record Noted(string Text);
 
+    private sealed record Counted(List<long> Coins);
+
     private sealed record Rounded(long Amount);
 
     private sealed class Drawer
@@ -465,7 +469,8 @@ public sealed class MutableCommandSpec : EntitySpec
             return state;
         }
 
-        protected override Drawer RestoreFormerSnapshot(object snapshot) => (Drawer)snapshot;
+        protected override Drawer RestoreFormerSnapshot(object snapshot) =>
+            snapshot is Counted counted ? new Drawer { Coins = counted.Coins } : (Drawer)snapshot;
 
         protected override Drawer ApplyFormerEvent(Drawer state, object formerEvent)
         {

@@ -373,9 +373,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
 
-    // The store serializes the argument later, when a handler may already have applied its next event to that state.
-    private object Detach(object snapshot) =>
-        OwnRecovery.IsConverting && MayChangeStateInPlace && ReferenceEquals(snapshot, _core.State) ? ObjectCopy.Of(snapshot) : snapshot;
+    // The store serializes the argument later, when a handler may already have applied its next event to a part of it.
+    private object Detach(object snapshot) => OwnRecovery.IsConverting && MayChangeStateInPlace && !ObjectCopy.IsImmutable(_core.State)
+        ? ApplicationCode.TryGet<object?>(() => ObjectCopy.Of(snapshot)) ?? snapshot
+        : snapshot;
 
     // No further message may arrive that would start the snapshot.
     private void Request(Action request)
