@@ -112,7 +112,7 @@ public sealed class MutableCommandSpec : EntitySpec
     {
         await RunAsync((till, turn) => turn.Persist(One, _ =>
         {
-            foreach (var amount in new[] { 1, 10, 100 })
+            foreach (var amount in (int[])[1, 10, 100])
             {
                 turn.Persist(new PayIn("", amount), _ => { });
                 till.Drawer.Take(amount);
@@ -295,6 +295,22 @@ public sealed class MutableCommandSpec : EntitySpec
         Assert.IsType<SaveSnapshotSuccess>(reply);
         await RestartAsync<Till>();
         Assert.Equal(11, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_has_an_event_before_it_is_durable_should_not_be_stored()
+    {
+        var reply = await SaveAsync((till, turn) =>
+        {
+            till.Drawer.Take(1);
+            turn.Persist(One, _ => till.SaveAndReply(till.Drawer));
+            till.Drawer.Take(10);
+            turn.Persist(new PayIn("", 10), _ => { });
+        });
+
+        await RestartAsync<Till>();
+        Assert.Equal(11, await BalanceAsync());
+        Assert.Matches("not stored yet", Assert.IsType<SaveSnapshotFailure>(reply).Cause.Message);
     }
 
     [Fact]

@@ -5,8 +5,8 @@ using static Akka.Consensus.Transactions.ApplicationCode;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>
-/// The state that commands see, and may change in place. An event that a command has applied itself counts once. Every other change stays,
-/// as in a plain persistent actor.
+/// The state that commands see, and may change in place. An event that a command has applied itself counts once, if it can be recognized.
+/// Every other change stays, as in a plain persistent actor.
 /// </summary>
 /// <remarks>
 /// The core prepares a state for each write when it begins, so those states lack any later change. After a change they are ignored, and
@@ -115,9 +115,18 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
     public (object Content, string? Problem) Correct(object snapshot)
     {
         UndoRepeat();
+        if (WouldReplayRepeat())
+            return (snapshot, "The state has an event that is not stored yet, because a command has applied it. Remove that line.");
         return _doubled is null ? (snapshot, null)
             : StateGuard<TState>.AreEqual(_doubled, snapshot) ? (ObjectCopy.Of(core.State)!, null)
             : (snapshot, "The snapshot may have an event twice, because its callback has applied that event. Remove that line.");
+    }
+
+    // A recovery applies all pending events to a snapshot of this state, also those that a command has applied already.
+    private bool WouldReplayRepeat()
+    {
+        List<PendingEvent> open = [.. _pending.Where(pending => !pending.IsApplied)];
+        return open.Count < _pending.Count && !StateGuard<TState>.AreEqual(After(core.State, open), After(core.State, [.. _pending]));
     }
 
     private void Conclude()

@@ -41,8 +41,8 @@ internal sealed class StateGuard<TState>(IEntityActor<TState> actor, EntityCore<
         var isRepeat = Explains(result) || (mayLackResult && !ReferenceEquals(result, copy) && Explains(copy));
         if (isRepeat)
         {
-            Warn("applies an event to its state, as turn.Persist does too. The event counts once, but a callback that reads State after "
-                + "its own change sees it twice. Apply events only in ApplyFormerEvent.");
+            Warn("applies an event to its state, as turn.Persist does too. This event counts once, but not every repeat can be recognized, "
+                + "so others may count twice or be lost. Remove that line, and apply events only in ApplyFormerEvent.");
         }
 
         return isRepeat;
