@@ -266,7 +266,11 @@ public sealed class MutableCommandSpec : EntitySpec
     [InlineData(true)]
     public async Task A_snapshot_for_the_former_class_should_lack_a_later_repeat(bool isWrapped)
     {
-        await RunAsync((till, turn) => turn.Persist(One, _ => till.Reply()));
+        await RunAsync((till, turn) =>
+        {
+            till.Drawer.Take(1);
+            turn.Persist(One, _ => till.Reply());
+        });
 
         var reply = await SaveAsync((till, turn) =>
         {
@@ -279,6 +283,14 @@ public sealed class MutableCommandSpec : EntitySpec
         Assert.IsType<SaveSnapshotSuccess>(reply);
         await RestartAsync<Till>();
         Assert.Equal(2, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task An_actor_that_changes_nothing_in_place_should_store_its_very_snapshot()
+    {
+        await SaveAsync((till, turn) => turn.Persist(One, _ => till.SaveAndReply(new Priced(Tariff.Free))));
+
+        Assert.True(Assert.IsType<Priced>((await LoadSnapshotAsync())?.Snapshot).WasFree);
     }
 
     [Fact]
@@ -311,6 +323,20 @@ public sealed class MutableCommandSpec : EntitySpec
         await RestartAsync<Till>();
         Assert.Equal(11, await BalanceAsync());
         Assert.Matches("not stored yet", Assert.IsType<SaveSnapshotFailure>(reply).Cause.Message);
+    }
+
+    [Fact]
+    public async Task A_snapshot_should_not_be_stored_if_its_repeat_would_only_fill_a_private_field()
+    {
+        var reply = await SaveAsync((till, turn) =>
+        {
+            till.Drawer.Take(1);
+            turn.Persist(One, _ => till.SaveAndReply(till.Drawer));
+            till.Drawer.HandOver();
+            turn.Persist("handed over", _ => { });
+        });
+
+        Assert.IsType<SaveSnapshotFailure>(reply);
     }
 
     [Fact]
@@ -396,6 +422,21 @@ public sealed class MutableCommandSpec : EntitySpec
 
     private sealed record Counted(List<long> Coins);
 
+    private sealed class Tariff
+    {
+        public static readonly Tariff Free = new();
+
+        public long Price { get; set; }
+    }
+
+    /// <summary>The serializer reads <see cref="IsFree"/>, which a copy of the tariff would turn false.</summary>
+    private sealed class Priced(Tariff? tariff)
+    {
+        public bool IsFree { get => tariff == Tariff.Free; set => WasFree = value; }
+
+        internal bool WasFree { get; private set; }
+    }
+
     private sealed record Rounded(long Amount);
 
     private sealed class Drawer
@@ -404,6 +445,7 @@ public sealed class MutableCommandSpec : EntitySpec
         private int _visits;
         private readonly Dictionary<long, string> _labels = [];
         private string? _currency;
+        private string? _formerClerk;
         private List<string>? _notes;
         private (int Count, long Sum) _summed;
 
@@ -416,6 +458,8 @@ public sealed class MutableCommandSpec : EntitySpec
         public bool IsClosed { get; set; }
 
         public bool IsSigned { get; set; }
+
+        public string? Clerk { get; set; }
 
         public int Visits { get => _visits; set => _visits = value; }
 
@@ -446,6 +490,8 @@ public sealed class MutableCommandSpec : EntitySpec
             next.Tips += 100;
             return next;
         }
+
+        public void HandOver() => (_formerClerk, Clerk) = (Clerk ?? _formerClerk, "ada");
 
         public string Label(long amount) => _labels[amount] = $"{amount} {_currency ??= "EUR"}";
     }
@@ -494,6 +540,8 @@ public sealed class MutableCommandSpec : EntitySpec
                 state.Take(paid.Amount);
             if (formerEvent is "closed")
                 state.Close();
+            if (formerEvent is "handed over")
+                state.HandOver();
             if (formerEvent is "signed")
                 state.IsSigned = true;
             if (formerEvent is "emptied")

@@ -374,7 +374,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
 
     // The store serializes the argument later, when a handler may already have applied its next event to a part of it.
-    private object Detach(object snapshot) => OwnRecovery.IsConverting && MayChangeStateInPlace && !ObjectCopy.IsImmutable(_core.State)
+    // A copy breaks comparisons by reference, so an actor that has changed nothing in place keeps its argument.
+    private object Detach(object snapshot) => OwnRecovery.IsConverting && _visible.IsChangedInPlace
         ? ApplicationCode.TryGet<object?>(() => ObjectCopy.Of(snapshot)) ?? snapshot
         : snapshot;
 

@@ -31,6 +31,9 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
     /// <summary>Whether the core's latest state may have a repeat, or lack a change.</summary>
     public bool IsUnsettled => IsInTurn || (_hasDiverged && core.IsWriting);
 
+    /// <summary>Whether this instance's commands have been seen to change the state in place.</summary>
+    public bool IsChangedInPlace => guard.HasWarned;
+
     // Events without an effect may make no copy, so a change in place then reaches the state of the next event too.
     private bool IsLatestVisible => ReferenceEquals(core.Latest, core.State);
 
@@ -126,7 +129,8 @@ internal sealed class CommandState<TState>(EntityCore<TState> core, EntityCode<T
     private bool WouldReplayRepeat()
     {
         List<PendingEvent> open = [.. _pending.Where(pending => !pending.IsApplied)];
-        return open.Count < _pending.Count && !StateGuard<TState>.AreEqual(After(core.State, open), After(core.State, [.. _pending]));
+        return open.Count < _pending.Count
+            && !StateGuard<TState>.AreEqual(After(core.State, open), After(core.State, [.. _pending]), isLenient: false);
     }
 
     private void Conclude()

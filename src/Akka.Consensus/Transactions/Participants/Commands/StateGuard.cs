@@ -11,6 +11,8 @@ namespace Akka.Consensus.Transactions;
 internal sealed class StateGuard<TState>(IEntityActor<TState> actor, EntityCore<TState> core, EntityCode<TState> code,
     ParticipantProblems problems)
 {
+    public bool HasWarned { get; private set; }
+
     /// <summary>A read may have filled a cache in only one of them, so all properties of both are read first.</summary>
     /// <param name="expected">The first state.</param>
     /// <param name="actual">The second state.</param>
@@ -69,5 +71,9 @@ internal sealed class StateGuard<TState>(IEntityActor<TState> actor, EntityCore<
         return copy;
     }
 
-    private void Warn(string problem) => problems.Report($"{actor.GetType().Name} {problem}", degrades: false);
+    private void Warn(string problem)
+    {
+        HasWarned = true;
+        problems.Report($"{actor.GetType().Name} {problem}", degrades: false);
+    }
 }
