@@ -16,13 +16,14 @@ public sealed class UpgradeSpec
     // Small intervals, so that snapshots and checkpoints are written and exchanged between the versions.
     private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
 
-    private const string Release = "ad977704";
+    private const string Release = "f066defc";
 
     // Its nodes are two formats behind, and cannot run beside this version. Its CLI and its clients still work.
     private const string EarlierRelease = "94e72c09";
 
     [Theory]
     [InlineData(Release, Versions.Fourth)]
+    [InlineData("ad977704", Versions.Fourth)]
     [InlineData("bbd399d0", Versions.Fourth)]
     [InlineData("607be5a6", Versions.Fourth)]
     [InlineData("991669fe", Versions.Fourth)]
