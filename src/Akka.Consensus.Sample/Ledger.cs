@@ -49,7 +49,7 @@ internal sealed class Ledger(string name) : TransactionalActor<Dictionary<string
     // Unlike Apply, this runs neither in a trial nor in a replay, so it may have side effects.
     protected override void OnCommitted(CommittedOperation committed)
     {
-        if (committed.Operation is Change { Item: var item } && State[item] == 0)
+        if (committed.Operation is Change { Item: var item } && ReadState(amounts => amounts[item]) == 0)
             Log.Info("{0} has run out of '{1}' in transaction {2}", name, item, committed.TransactionId);
     }
 }

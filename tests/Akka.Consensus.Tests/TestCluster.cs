@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Tests.Journal;
+using Akka.Consensus.Transactions;
 using Akka.Remote.Transport;
 
 namespace Akka.Consensus.Tests;
@@ -134,7 +135,7 @@ public sealed class TestCluster : TestBed
               consensus { join = {{(joins ? "on" : "off")}}, election-timeout = 5s }
               consensus { data-dir = {{Quoted(DataOf(index))}}, {{Key}}, {{settings}} }
             }
-            """).WithFallback(_further).WithFallback(Consensus.ThreadsConfig()));
+            """).WithFallback(_further).WithFallback(Consensus.ThreadsConfig()), new TestKitSetup(movableJournal: () => null));
         _restarts[index] = new RestartWatch(system);
         Consensus.Get(system);
         _nodes[index] = system;
@@ -201,7 +202,7 @@ public sealed class TestCluster : TestBed
         akka.remote {{_group.RemoteOf(null)}}
         akka { cluster.seed-nodes = [{{_group.Seeds}}], consensus.{{Key}} }
         {{config}}
-        """).WithFallback(Consensus.ThreadsConfig()));
+        """).WithFallback(Consensus.ThreadsConfig()), new TestKitSetup(movableJournal: () => null));
 
     public override async Task DisposeAsync()
     {

@@ -60,6 +60,9 @@ internal class ParticipantRole : IRole
     /// <summary>Whether the journal is not durable, or was replaced. Then a missing vote does not prove that there was none.</summary>
     public bool MayHaveLostVotes { get; set; }
 
+    /// <summary>Why the participant only finishes its open transactions; null if it also begins new ones.</summary>
+    public (AbortCause Cause, string Reason)? Objection { get; private set; }
+
     /// <summary>The number of remembered transactions that have ended or that the participant has left.</summary>
     public int OutcomeCount => _table.OutcomeCount;
 
@@ -212,6 +215,10 @@ internal class ParticipantRole : IRole
         _scheduler.Admit(now, effects);
         _expiry?.Expire(now, effects);
     }
+
+    /// <summary>The state may be wrong. Whatever it lacks, votes may be among that.</summary>
+    public void RefuseWork(RecoveryResult doubt) =>
+        (Objection, MayHaveLostVotes) = ((doubt.EndsWithRollout ? AbortCause.Conflict : AbortCause.Failed, doubt.Problem!), true);
 
     /// <summary>Follows a correction of the wall clock. Receipts keep their age, so that none expires early.</summary>
     public void ObserveWallClock(TimeSpan offset, Effects effects) => _history.ObserveWallClock(offset, effects);

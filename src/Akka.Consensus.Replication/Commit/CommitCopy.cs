@@ -46,10 +46,12 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
 
     private protected override bool MayOperationsInterfere => false;
 
-    private bool IsWhole => State.Position > 0 || _mayHaveData.Count == 0;
+    private MapState Map => ReadState(static state => state);
+
+    private bool IsWhole => Map.Position > 0 || _mayHaveData.Count == 0;
 
     // A write that is undecided here, or not yet applied, may be acknowledged already.
-    private bool IsEmpty => State.Position == 0 && !Role.Branches.Any(b => b.IsInDoubt) && !Unfinished.Any();
+    private bool IsEmpty => Map.Position == 0 && !Role.Branches.Any(b => b.IsInDoubt) && !Unfinished.Any();
 
     protected override void Recovered(IReadOnlySet<TransactionId> known)
     {
@@ -106,7 +108,7 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
                 Sender.Tell(_hasJournal is null ? Refuse(Refusal.Types.Reason.NotServing)
                     : _hasJournal == false || !IsWhole ? Refuse(Refusal.Types.Reason.Empty)
                     : get.IsLatest && HolderOf(get.Key) is not null ? Refuse(Refusal.Types.Reason.Held)
-                    : new MapMessage { Answer = State.Find(get.Key) });
+                    : new MapMessage { Answer = Map.Find(get.Key) });
                 break;
         }
     }

@@ -24,7 +24,7 @@ internal sealed class SharedPersistence : Setup
     public void AddTo(AkkaConfigurationBuilder akka) => akka.AddSetup(this).AddHocon($"""
         {Journal}.test-cluster.class = "{typeof(SharedJournal).AssemblyQualifiedName}"
         {Store}.test-cluster.class = "{typeof(SharedSnapshotStore).AssemblyQualifiedName}"
-        """, HoconAddMode.Append).AddSetup(new MovableJournalSetup(() =>
+        """, HoconAddMode.Append).AddSetup(new TestKitSetup(() =>
         {
             // Unlike the system's configuration, this one lacks Akka's defaults.
             var own = akka.Configuration.Value;

@@ -14,7 +14,7 @@ internal class Account(string number) : TransactionalActor<Statement>(new Statem
 
     public override string PersistenceId => $"account-{number}";
 
-    protected Statement Statement => State with { IsHeld = HolderOf(number) is not null };
+    protected Statement Statement => ReadState(state => state) with { IsHeld = HolderOf(number) is not null };
 
     protected override IEnumerable<string> KeysOf(object operation) => [number];
 

@@ -77,8 +77,9 @@ public sealed class ConversionSpec(PostgresServer server, ITestOutputHelper outp
         await ServeAsync(CommandsPerSnapshot);
         await DeployAsync(InventoryRelease.Former);
 
-        // The shortest way to the middle of the second deployment. No product moves from that release to the former class.
+        // The shortest way to the end of the second deployment. No product moves from that release to the former class.
         await ReplaceAsync(_running[0], InventoryRelease.First);
+        await ReplaceAsync(_running[0], InventoryRelease.Second);
         await ReplaceAsync(_running[0], InventoryRelease.Second);
         await MoveAsync();
         await ReplaceAsync(_running[^1], InventoryRelease.First);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.Hosting;
@@ -25,6 +26,9 @@ public abstract class ClusteredHosts : TestBed
     protected int Voters { get; set; } = 1;
 
     protected int Learners { get; set; }
+
+    /// <summary>Whether participants may use Akka's in-memory journal, as in the TestKit.</summary>
+    protected bool AcceptsInMemoryJournal { get; set; } = true;
 
     /// <summary>The log of all hosts.</summary>
     private protected RecordedLog Log { get; } = new();
@@ -64,6 +68,8 @@ public abstract class ClusteredHosts : TestBed
             akka.WithRemoting("127.0.0.1", port).WithClustering(new ClusterOptions { Roles = [role] })
                 .AddHocon($"{Settings}\n{hocon}", HoconAddMode.Prepend)
                 .WithConsensus(options).WithConsensusClustering().WithConsensusHealthChecks();
+            if (AcceptsInMemoryJournal)
+                akka.AddSetup(new TestKitSetup(movableJournal: () => null));
             configure?.Invoke(akka);
         }, Log)));
     }

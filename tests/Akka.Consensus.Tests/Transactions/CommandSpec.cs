@@ -262,22 +262,6 @@ public sealed class CommandSpec : EntitySpec
         await AssertHealthyAsync(Converted, 0);
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task An_overlooked_Persist_should_be_reported_and_not_be_lost_in_a_snapshot(int earlier)
-    {
-        await (await PrepareAsync("a", 100))(Vote.Yes);
-        if (earlier > 0)
-            await NextAsync();
-
-        await RunAsync((counter, _) => counter.Persist(new PayIn("", 1000), counter.Reply));
-        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => NextAsync()));
-
-        Assert.Matches("with turn.Persist", Problem);
-        await AssertHealthyAsync(Converted, 1120 + earlier);
-    }
-
     private Task<long> NextAsync() => Actor.Ask<long>("next", Patience);
 
     private Task<object> RunAsync(Action<ConvertedCounter, IActorContext> action) => Actor.Ask<object>(action, Patience);

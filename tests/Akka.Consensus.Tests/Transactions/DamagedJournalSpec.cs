@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
+using Akka.Persistence;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
@@ -100,6 +102,47 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
         System.ActorOf(Sum.PropsOf(Id), other.Path.Name);
 
         Assert.IsNotType<Committed>(await committing);
+    }
+
+    [Fact]
+    public async Task An_entity_should_not_start_with_the_votes_of_another_of_its_region()
+    {
+        var (region, deposit) = (await StartRegionAsync("one id", _ => Sum.PropsOf(Id)), Node.Begin(new()));
+        deposit.EnlistEntity(region, "ada", new Move("a", 100));
+        Assert.IsType<Committed>(await deposit.ExecuteAsync(Patience));
+
+        var theft = Node.Begin(new());
+        theft.EnlistEntity(region, "bob", new Move("a", -100));
+
+        Assert.Matches("refuses to start.*vote of entity:one%20id/ada", Assert.IsType<Aborted>(await theft.ExecuteAsync(Patience)).Reason);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_entity_should_not_start_with_the_rows_of_an_id_in_another_case(bool isInSnapshot)
+    {
+        var (node, table) = (new TransactionNode(), isInSnapshot ? "snapshot" : "journal");
+        await node.InitializeAsync();
+        try
+        {
+            await node.System.ActorOf(Props.Create<JournalWriterActor>("ada")).Ask<string>(new PayIn("", 100), Patience);
+            await Persistence.Persistence.Instance.Apply(node.System).SnapshotStoreFor("")
+                .Ask<SaveSnapshotSuccess>(new SaveSnapshot(new("ada", 1, DateTime.UtcNow), new PayIn("", 100)), Patience);
+            node.Execute($"""
+                PRAGMA writable_schema = on;
+                UPDATE sqlite_schema SET sql = replace(sql, 'NVarChar(255)', 'TEXT COLLATE NOCASE') WHERE name = '{table}';
+                """);
+            node.Execute("VACUUM");
+
+            await node.System.ActorOf(Converted.PropsOf("ADA")).WatchAsync().WaitAsync(Patience);
+
+            Assert.Matches("ADA refuses to start. It has read the rows of 'ada'", ParticipantProblems.Of(node.System).Degrading.Single());
+        }
+        finally
+        {
+            await node.DisposeAsync();
+        }
     }
 
     [Fact]

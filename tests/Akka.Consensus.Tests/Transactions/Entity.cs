@@ -52,7 +52,7 @@ internal class Entity<T>(string id, Rules<T> rules) : TransactionalActor<T>(rule
         if (message is Action<Entity<T>, IActorContext> habit)
             habit(this, Context);
         else if (message is string)
-            TryChange(new Move("read", 0), () => sender.Tell(rules.Balance(State)), out _);
+            TryChange(new Move("read", 0), () => sender.Tell(ReadState(rules.Balance)), out _);
         else if (!TryChange(message, () => sender.Tell("done"), out var reason))
             sender.Tell(reason!);
     }

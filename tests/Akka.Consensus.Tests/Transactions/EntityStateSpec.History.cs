@@ -33,7 +33,7 @@ public sealed partial class EntityStateSpec
         DeleteFirstEvent();
 
         await RestartAsync<WithoutSnapshotStore>();
-        await AssertStopsAsync("Set SnapshotPluginId");
+        await AssertStopsAsync("correct SnapshotPluginId");
 
         await StoreSnapshotAsync(1, new PayIn("", 60));
         await AssertHealthyAsync(Converted, 100);
@@ -42,19 +42,17 @@ public sealed partial class EntityStateSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_entity_that_already_runs_without_its_former_events_should_report_and_keep_them(bool hasSnapshot)
+    public async Task An_entity_that_already_runs_without_its_former_events_should_refuse_work_and_keep_them(bool hasSnapshot)
     {
         await StoreAsync(new PayIn("", 100), Change(5));
         if (hasSnapshot)
             await StoreSnapshotAsync(2, Unverified(5L));
 
         await StartAsync(Sum);
-        for (var i = 0; i < 20; i++)
-            await ChangeAsync(1);
 
-        Assert.Matches("Override ApplyFormerEvent", Problem);
-        Assert.Equal(25, await BalanceAsync());
-        await AssertHealthyAsync(Converted, 125);
+        Assert.Matches("Override ApplyFormerEvent", await ChangeAsync(1));
+        Assert.Equal(5, await BalanceAsync());
+        await AssertHealthyAsync(Converted, 105);
     }
 
     [Fact]
@@ -72,7 +70,7 @@ public sealed partial class EntityStateSpec
         DeleteFirstEvent();
         await StartAsync(Lossy);
         Assert.Equal(2, await BalanceAsync());
-        Assert.Matches("may have lost data", Problem);
+        Assert.Matches("may have lost data.*accept-missing-events", await ChangeAsync(1));
     }
 
     [Fact]
@@ -84,7 +82,7 @@ public sealed partial class EntityStateSpec
         await StartAsync(Sum);
 
         Assert.Equal(80, await BalanceAsync());
-        Assert.Matches("delete its snapshots", Problem);
+        Assert.Matches("delete its snapshots.*accept-missing-events", await ChangeAsync(1));
         Node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}'");
         await AssertHealthyAsync(Sum, 40);
     }

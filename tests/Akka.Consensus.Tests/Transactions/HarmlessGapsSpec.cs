@@ -47,7 +47,7 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
         await RestartAsync<RetiringCounter>();
 
         await BalanceAsync();
-        Assert.Matches("It accepts no transaction", Problem);
+        Assert.Matches("refuses transactions and commands", Problem);
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
         await AssertHealthyAsync(Converted, later + 41);
         DeleteRows("= 4");
         await StartAsync(Converted);
-        Assert.Matches("events are missing", await ChangeAsync(1));
+        Assert.Matches("accept-missing-events", await ChangeAsync(1));
     }
 
     [Theory]
@@ -95,7 +95,7 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
 
         await StartAsync(Converted);
 
-        Assert.Matches(empties ? "done" : "events are missing", await ChangeAsync(1));
+        Assert.Matches(empties ? "done" : "accept-missing-events", await ChangeAsync(1));
     }
 
     [Theory]

@@ -42,8 +42,7 @@ public sealed class MovableParticipantSpec(Postgres.PostgresServer server) : Clu
         Assert.Throws<ArgumentException>("name", () => transaction.EnlistSingleton("missing", deposit));
         transaction.Enlist(await system.ActorSelection("/system/sharding/account/ada/ada").ResolveOne(Patience), deposit);
 
-        Assert.Equal(new Committed(), await transaction.CommitAsync(Patience));
-        await UntilAsync(() => Warnings.Any(line => line.Contains("enlisted entity:account by an actor path", StringComparison.Ordinal)));
+        Assert.Matches("enlisted entity:account by an actor path", Assert.IsType<Aborted>(await transaction.CommitAsync(Patience)).Reason);
         var health = (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries[SessionHealthCheck.Name];
         Assert.Equal(HealthStatus.Degraded, health.Status);
         Assert.Contains("in-memory journal", health.Description, StringComparison.Ordinal);

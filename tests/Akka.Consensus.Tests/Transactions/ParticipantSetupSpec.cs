@@ -2,9 +2,11 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Tests.Clustering;
+using Akka.Consensus.Transactions;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Xunit;
+using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
@@ -17,10 +19,36 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
 
     private string Problems => string.Join('\n', ParticipantProblems.Of(_system).Degrading);
 
-    [Fact]
-    public async Task The_in_memory_journal_should_be_a_notice_in_the_status()
+    [Theory]
+    [InlineData(typeof(MemoryJournal), "", "loses its events when the process stops")]
+    [InlineData(typeof(OtherJournal), "Data Source=shop;Mode = Memory;Cache=Shared", "loses its events when the process stops")]
+    [InlineData(typeof(OtherJournal), "Data Source=:memory:", "loses its events when the process stops")]
+    [InlineData(typeof(RedisJournal), "", "accepts a repeated sequence number")]
+    public async Task An_unfit_journal_should_be_refused(Type journal, string connection, string cause)
     {
-        await UseAsync("akka.consensus.transactions.stuck-after = 200ms");
+        AcceptsInMemoryJournal = false;
+        await UseAsync($$"""
+            akka.persistence.journal.inmem { class = "{{journal.AssemblyQualifiedName}}", connection-string = "{{connection}}" }
+            """);
+        var (entity, resource) = (_system.ActorOf(Sum.PropsOf("ada")), _system.ActorOf(Props.Create<Gate>("gate")));
+
+        foreach (var participant in new[] { entity, resource })
+        {
+            var transaction = AtomicCommit.Get(_system).Begin();
+            transaction.Enlist(participant, new Move("a", 1));
+            Assert.Matches(cause, Assert.IsType<Aborted>(await transaction.ExecuteAsync(Patience)).Reason);
+        }
+
+        Assert.Matches(cause, await entity.Ask<string>(new Move("a", 1), Patience));
+        Assert.Matches(cause, Problems);
+        Assert.False(ParticipantProblems.IsNotice(Problems));
+    }
+
+    [Fact]
+    public async Task In_development_the_in_memory_journal_should_be_a_notice_in_the_status()
+    {
+        AcceptsInMemoryJournal = false;
+        await UseAsync("akka.consensus { development = on, transactions.stuck-after = 200ms }");
         await using var held = await ReplicatedLocks.Get(_system).Get("is it up").AcquireAsync(Patience);
         await ChangeAsync(Sum);
 
@@ -39,19 +67,9 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
             """);
 
         await ChangeAsync(Sum);
-        await ChangeAsync(Sum);
 
-        Assert.Matches("ada may have a wrong state. The event adapter for .*Move", Problems);
-    }
-
-    [Fact]
-    public async Task A_journal_that_accepts_a_repeated_sequence_number_should_be_reported()
-    {
-        await UseAsync($"akka.persistence.journal.inmem.class = \"{typeof(RedisJournal).AssemblyQualifiedName}\"");
-
-        await ChangeAsync(Sum);
-
-        Assert.Matches("ada is not fenced", Problems);
+        Assert.Matches("The event adapter for Move", await _system.ActorOf(Sum.PropsOf("ada")).Ask<string>(new Move("a", 1), Patience));
+        Assert.Matches("ada may have a wrong state", Problems);
     }
 
     [Fact]
@@ -86,14 +104,13 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
     }
 
     [Fact]
-    public async Task Many_elements_and_a_part_that_cannot_be_copied_should_cause_warnings()
+    public async Task Many_elements_should_cause_a_warning()
     {
         await UseAsync("");
 
-        await ChangeAsync(new Rules<object>((Enumerable.Range(0, 1001).ToDictionary(i => i), new WeakReference("")), (s, _) => s, _ => 0));
+        await ChangeAsync(new Rules<object>(Enumerable.Range(0, 1001).ToDictionary(i => i), (s, _) => s, _ => 0));
 
-        foreach (var text in new[] { "copies more than 1000", "cannot copy or compare the WeakReference" })
-            await UntilAsync(() => Warnings.Any(line => line.Contains(text, StringComparison.Ordinal)));
+        await UntilAsync(() => Warnings.Any(line => line.Contains("copies more than 1000", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -123,4 +140,6 @@ public sealed class ParticipantSetupSpec : ClusteredHosts
 
     /// <summary>The plugin is recognized by the name of its class.</summary>
     private sealed class RedisJournal : MemoryJournal;
+
+    private sealed class OtherJournal : MemoryJournal;
 }

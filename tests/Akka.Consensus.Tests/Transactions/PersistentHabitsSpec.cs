@@ -169,8 +169,8 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
         await BalanceAsync();
         Assert.Matches("Override ApplyFormerEvent", Problem);
         await StartAsync(Sum);
-        await PayOnceAsync();
-        await AssertHealthyAsync(Sum with { Former = (sum, _) => sum }, 2);
+        Assert.Matches("Override ApplyFormerEvent", await ChangeAsync(2));
+        await AssertHealthyAsync(Sum with { Former = (sum, _) => sum }, 0);
     }
 
     [Fact]

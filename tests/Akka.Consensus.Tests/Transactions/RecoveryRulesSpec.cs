@@ -17,19 +17,21 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
     private long NewestSnapshot => Node.Execute($"SELECT max(sequence_number) FROM snapshot WHERE persistence_id = '{Id}'") as long? ?? 0;
 
     [Fact]
-    public async Task A_release_that_reads_a_snapshot_in_part_should_report_that_and_keep_the_snapshot()
+    public async Task A_release_that_reads_a_snapshot_in_part_should_let_calls_retry_and_keep_the_snapshot()
     {
         await StartAsync(Later);
         await FillSnapshotAsync();
         RenameInSnapshots(nameof(Points), nameof(Credit));
 
         await StartAsync(Earlier);
-        await ChangeRepeatedlyAsync(25);
+        for (var i = 0; i < 12; i++)
+            Assert.Equal(AbortKind.Conflict, Assert.IsType<Aborted>(await Node.CommitAsync((Actor, new Move("b", 1)))).Kind);
 
-        Assert.Matches("Credit was written with a member that this release lacks.*RetiredMembers", Problem);
-        Assert.Equal((10, 35), (NewestSnapshot, Node.CountEvents(Id)));
+        Assert.Matches("Credit was written with a member that this release lacks.*RetiredMembers", await ChangeAsync(1));
+        Assert.Matches("this release lacks", Problem);
+        Assert.Equal(10, NewestSnapshot);
         RenameInSnapshots(nameof(Credit), nameof(Points));
-        await AssertHealthyAsync(Later, 35);
+        await AssertHealthyAsync(Later, 10);
     }
 
     [Fact]
@@ -73,7 +75,7 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await StartAsync(Converted);
         await decide(Vote.Yes);
 
-        Assert.Matches("events are missing", await ChangeAsync(-100));
+        Assert.Matches("accept-missing-events", await ChangeAsync(-100));
         for (var i = 0; i < 12; i++)
             Assert.Equal(AbortKind.Failed, Assert.IsType<Aborted>(await Node.CommitAsync((Actor, new Move("b", -100)))).Kind);
         await RestartAsync<ConvertedCounter>();

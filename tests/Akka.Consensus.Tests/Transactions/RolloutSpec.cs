@@ -24,17 +24,20 @@ public sealed class RolloutSpec(TransactionNode node) : IClassFixture<Transactio
     }
 
     [Fact]
-    public async Task An_entity_that_replays_the_property_should_report_it_and_keep_its_events()
+    public async Task An_entity_that_replays_the_property_should_let_the_call_retry_until_it_has_the_newer_release()
     {
         var writer = node.System.ActorOf(Props.Create(() => new JournalWriterActor("bank-moved")));
         await writer.Ask<string>(new Changed(FromLaterRelease(node.System, tip: 30)), Patience);
 
-        var bank = node.System.ActorOf(Props.Create(() => new Bank("moved")));
-        for (var i = 0; i < 25; i++)
-            await bank.Ask<string>(new PayIn("ada", 1), Patience);
-
+        var bank = node.System.ActorOf(Props.Create(() => new Bank("moved")), "moved");
+        var call = node.Begin(new(), (bank, new Move("ada", 1))).ExecuteAsync(Patience);
+        await UntilAsync(() => node.CountEvents("bank-moved") > 2);
         Assert.Matches("bank-moved .* this release lacks", string.Join('\n', ParticipantProblems.Of(node.System).Degrading));
-        Assert.Equal(0L, node.Execute("SELECT count(*) FROM snapshot WHERE persistence_id = 'bank-moved'"));
+
+        await node.CrashAsync(bank);
+        node.System.ActorOf(Props.Create(() => new Bank("upgraded")), "moved");
+
+        Assert.IsType<Committed>(await call);
     }
 
     [Fact]

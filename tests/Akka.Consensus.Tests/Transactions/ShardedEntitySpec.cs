@@ -19,13 +19,13 @@ public sealed class ShardedEntitySpec(TransactionNode node) : IClassFixture<Tran
     }
 
     [Fact]
-    public async Task A_shard_that_depends_on_another_message_should_be_reported()
+    public async Task A_shard_that_depends_on_another_message_should_not_start_the_entity()
     {
         var region = await StartAsync("reported");
 
-        await region.Ask<long>(new ShardingEnvelope("bob", new GetBalance("north")), Patience);
+        region.Tell(new ShardingEnvelope("bob", new GetBalance("north")));
 
-        Assert.True(IsReported("entity:reported sends transactions and other messages to different shards"));
+        await UntilAsync(() => IsReported("refuses to start. The message extractor of entity:reported sends transactions and other"));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
 using Akka.Event;
 using Akka.Persistence;
 using Xunit;
@@ -87,7 +88,7 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
         await AssertHealthyAsync(Converted, 2);
         Node.Execute($"UPDATE snapshot SET persistence_id = 'away' WHERE persistence_id = '{Id}'");
         await StartAsync(Converted);
-        Assert.Matches("events are missing", await ChangeAsync(1));
+        Assert.Matches("accept-missing-events", await ChangeAsync(1));
         Node.Execute($"UPDATE snapshot SET persistence_id = '{Id}' WHERE persistence_id = 'away'");
         await StartAsync(Converted);
         await decide(Vote.Yes);
@@ -129,28 +130,70 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
         await NextAsync<DeleteMessagesFailure>();
     }
 
-    [Fact]
-    public async Task A_sharded_entity_should_erase_its_data_with_a_warning_and_continue()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_sharded_entity_should_not_delete_the_events_that_fence_it(bool hasTransactions)
     {
-        var log = new RecordedLog(System);
-        var region = await ClusterSharding.Get(System).StartAsync("erased", id => Props.Create<Listener>(id, _replies.Writer),
-            ClusterShardingSettings.Create(System), HashCodeMessageExtractor.Create(1, _ => null));
-        RunSharded(counter => counter.Change(2, () => counter.Command(turn =>
-            turn.Persist(new PayIn("secret", 40), _ => counter.SaveSnapshot("own")))));
+        var run = await StartShardedAsync();
+        if (hasTransactions)
+            run(counter => counter.Change(0, () => { }));
+
+        run(counter => counter.Command(turn => turn.Persist(new PayIn("", 1), _ => counter.DeleteMessages(counter.LastSequenceNr))));
+
+        Assert.Matches("prune-events-after.*turn.EraseAsync", (await NextAsync<DeleteMessagesFailure>()).Cause.Message);
+        Assert.Equal(hasTransactions ? 2 : 1, Node.CountEvents(Id));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_sharded_entity_should_erase_its_data_and_continue(bool hasTransactions)
+    {
+        var (run, secret) = (await StartShardedAsync(), $"secret-{Guid.NewGuid():N}");
+        run(counter => counter.Command(turn => turn.Persist(new PayIn(secret, 40), paid => counter.SaveSnapshot(paid))));
         await NextAsync<SaveSnapshotSuccess>();
+        if (hasTransactions)
+        {
+            var deposit = Node.Begin(new());
+            deposit.EnlistEntity(ClusterSharding.Get(System).ShardRegion(Id), Id, new Move(secret, 2));
+            Assert.IsType<Committed>(await deposit.ExecuteAsync(Patience));
+        }
 
-        RunSharded(counter => counter.Command(turn => turn.Persist(new PayIn("", -42), _ => counter.DeleteMessages(long.MaxValue))));
-        await NextAsync<DeleteMessagesSuccess>();
-        RunSharded(counter => counter.DeleteSnapshots(SnapshotSelectionCriteria.Latest));
-        await NextAsync<DeleteSnapshotsSuccess>();
+        run(counter => counter.Command(turn => _replies.Writer.TryWrite(turn.EraseAsync(new PayIn("", 1 - counter.Value)))));
+        await ErasureAsync();
 
-        Assert.Equal(0L, Node.Execute("SELECT count(*) FROM journal WHERE instr(message, CAST('secret' AS BLOB))"));
-        Assert.Equal((1L, 1L), (Node.CountEvents(Id), Node.Execute($"SELECT count(*) FROM snapshot WHERE persistence_id = '{Id}'")));
-        await log.FirstAsync<Warning>("former instance");
-        await AssertHealthyAsync(Converted, 0);
+        Assert.Equal(0L, Node.Execute($"SELECT count(*) FROM journal WHERE instr(message, CAST('{secret}' AS BLOB))"));
+        Assert.Equal(0L, Node.Execute($"SELECT count(*) FROM snapshot WHERE instr(snapshot, CAST('{secret}' AS BLOB))"));
+        Assert.Equal(0, _replies.Reader.Count);
+        await AssertHealthyAsync(Converted, 1);
+    }
 
-        void RunSharded(Action<ConvertedCounter> habit) =>
-            region.Tell(new ShardingEnvelope(Id, new Action<ConvertedCounter, IActorContext>((counter, _) => habit(counter))));
+    [Fact]
+    public async Task An_erasure_should_delete_nothing_without_its_snapshot()
+    {
+        Start();
+        Node.Execute($"CREATE TRIGGER [full {Id}] BEFORE INSERT ON snapshot WHEN new.persistence_id = '{Id}' "
+            + "BEGIN SELECT raise(FAIL, 'The disk is full.'); END");
+
+        Run(counter => counter.Command(turn => _replies.Writer.TryWrite(turn.EraseAsync(new PayIn("", 1)))));
+
+        Assert.Matches("The disk is full", (await Assert.ThrowsAsync<InvalidOperationException>(ErasureAsync)).Message);
+        await AssertHealthyAsync(Converted, 1);
+    }
+
+    [Fact]
+    public async Task An_erasure_should_fail_if_its_actor_stops_first()
+    {
+        Start();
+
+        Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, context) => counter.Command(turn =>
+        {
+            _replies.Writer.TryWrite(turn.EraseAsync(new PayIn("", 1)));
+            context.Stop(context.Self);
+        })));
+
+        Assert.Matches("has stopped", (await Assert.ThrowsAsync<InvalidOperationException>(ErasureAsync)).Message);
     }
 
     [Fact]
@@ -188,51 +231,31 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
     }
 
     [Fact]
-    public async Task A_snapshot_without_a_new_event_should_take_a_number_only_if_the_state_has_changed()
-    {
-        await StartWalletAsync();
-        Assert.Equal((1, 1, 2), (await SaveNoteAsync(1), await SaveNoteAsync(1), await SaveNoteAsync(2)));
-
-        await StartWalletAsync();
-
-        Assert.Equal(2, await Actor.Ask<int>(new Action<IWallet>(wallet => wallet.Reply(wallet.Purse.Note)), Patience));
-        Assert.Equal(2, await SaveNoteAsync(2));
-    }
-
-    [Fact]
     public async Task A_stop_that_overtakes_a_snapshot_should_cause_a_warning()
     {
         var log = new RecordedLog(System);
-        await StartWalletAsync();
-        await SaveNoteAsync(1);
+        Start();
 
-        Actor.Tell(new Action<IWallet>(wallet =>
+        Run(counter =>
         {
-            wallet.Purse.Note = 2;
-            wallet.SaveSnapshot("own");
+            counter.Change(1, () => { });
+            counter.SaveSnapshot("own");
 
             // As Context.Stop does. System.Stop asks the guardian, and the write may end before the guardian acts.
             ((IInternalActorRef)Actor).Stop();
-        }));
+        });
 
-        await log.FirstAsync<Warning>("ConvertedWallet was stopped before");
+        await log.FirstAsync<Warning>("Listener was stopped before");
     }
 
-    private async Task StartWalletAsync()
-    {
-        await (Actor is null ? StoreAsync(new Spent(0, "", 1)) : Node.CrashAsync(Actor));
-        Action<object> observe = reply => _replies.Writer.TryWrite(reply);
-        Actor = System.ActorOf(Props.Create<ConvertedWallet>(Id, observe, false, true), Id);
-    }
+    private async Task ErasureAsync() =>
+        await Assert.IsAssignableFrom<Task>(await _replies.Reader.ReadAsync().AsTask().WaitAsync(Patience)).WaitAsync(Patience);
 
-    private async Task<long> SaveNoteAsync(int note)
+    private async Task<Action<Action<ConvertedCounter>>> StartShardedAsync()
     {
-        Actor.Tell(new Action<IWallet>(wallet =>
-        {
-            wallet.Purse.Note = note;
-            wallet.SaveSnapshot("own");
-        }));
-        return (await NextAsync<SaveSnapshotSuccess>()).Metadata.SequenceNr;
+        var region = await ClusterSharding.Get(System).StartAsync(Id, id => Props.Create<Listener>(id, _replies.Writer),
+            ClusterShardingSettings.Create(System), HashCodeMessageExtractor.Create(1, _ => null));
+        return habit => region.Tell(new ShardingEnvelope(Id, new Action<ConvertedCounter, IActorContext>((counter, _) => habit(counter))));
     }
 
     private void Start() => Actor = System.ActorOf(Props.Create<Listener>(Id, _replies.Writer), Id);

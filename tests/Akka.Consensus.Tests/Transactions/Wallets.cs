@@ -6,71 +6,71 @@ using Akka.Persistence;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>An event, and also the operation of a transaction.</summary>
-internal sealed record Spent(int Hour, string Article, int Amount);
+internal sealed record Spent(int Hour, int Amount);
 
-/// <summary>A mutable state. Only a snapshot stores its note, and only the running actor needs its outbox.</summary>
-internal sealed class Purse
+/// <summary>A state of any kind, as the handlers of a wallet see it.</summary>
+internal interface IPurse<out TSelf>
 {
-    public int Total { get; set; }
+    IEnumerable<Spent> History { get; }
 
-    public int SinceSnapshot { get; set; }
+    TSelf Add(Spent spent);
+}
 
-    public int Note { get; set; }
+/// <summary>Changes itself.</summary>
+internal sealed class Purse : IPurse<Purse>
+{
+    public List<Spent> Entries { get; set; } = [];
 
-    public Dictionary<string, Line> Lines { get; set; } = [];
-
-    public List<Spent> Recent { get; set; } = [];
-
-    public List<int> Outbox { get; set; } = [];
+    IEnumerable<Spent> IPurse<Purse>.History => Entries;
 
     public Purse Add(Spent spent)
     {
-        (Total, SinceSnapshot) = (Total + spent.Amount, SinceSnapshot + 1);
-        Lines.TryAdd(spent.Article, new Line());
-        Lines[spent.Article].Quantity += spent.Amount;
-        Recent.Add(spent);
-        Outbox.Add(spent.Amount);
+        Entries.Add(spent);
         return this;
     }
+}
 
-    public Purse Copy() => new()
+/// <summary>Changes a list that the next state shares.</summary>
+internal sealed record SharingPurse(int Count, List<Spent> Entries) : IPurse<SharingPurse>
+{
+    IEnumerable<Spent> IPurse<SharingPurse>.History => Entries.Take(Count);
+
+    public SharingPurse Add(Spent spent)
     {
-        Total = Total,
-        SinceSnapshot = SinceSnapshot,
-        Note = Note,
-        Lines = Lines.ToDictionary(line => line.Key, line => new Line { Quantity = line.Value.Quantity }),
-        Recent = [.. Recent],
-        Outbox = [.. Outbox],
-    };
-
-    /// <summary>A replay brings expired entries back, so they are left out.</summary>
-    public string Describe(int hour) => $"{Total}, {SinceSnapshot} since the snapshot, note {Note}, outbox [{string.Join(' ', Outbox)}], "
-        + $"recent [{string.Join(' ', Recent.Where(spent => !HasExpired(spent, hour)).Select(spent => spent.Hour))}], "
-        + string.Join(' ', Lines.Select(line => $"{line.Key}={line.Value.Quantity}").Order(StringComparer.Ordinal));
-
-    public void DropExpired(int hour) => Recent.RemoveAll(spent => HasExpired(spent, hour));
-
-    private static bool HasExpired(Spent spent, int hour) => spent.Hour < hour - 1;
-
-    internal sealed class Line
-    {
-        public int Quantity { get; set; }
+        Entries.Add(spent);
+        return this with { Count = Count + 1 };
     }
+}
+
+/// <summary>Is mutable, but is never changed.</summary>
+internal sealed record ArrayPurse(Spent[] Entries) : IPurse<ArrayPurse>
+{
+    IEnumerable<Spent> IPurse<ArrayPurse>.History => Entries;
+
+    public ArrayPurse Add(Spent spent) => new([.. Entries, spent]);
+}
+
+/// <summary>Is immutable by declaration, although a list holds its entries.</summary>
+internal sealed record ViewPurse(IReadOnlyList<Spent> Entries) : IPurse<ViewPurse>
+{
+    IEnumerable<Spent> IPurse<ViewPurse>.History => Entries;
+
+    public ViewPurse Add(Spent spent) => new(Entries.Append(spent).ToList());
 }
 
 /// <summary>What a handler needs from its actor, so that one handler runs in both classes.</summary>
 internal interface IWallet
 {
-    Purse Purse { get; }
-
-    /// <summary>Whether the library applies the events.</summary>
-    bool IsConverted { get; }
+    string Describe();
 
     void Handle(Action handler);
 
-    void Store(IEnumerable<Spent> events, Action<Spent> stored);
+    void Store(IEnumerable<Spent> events, Action stored);
 
-    void SaveSnapshot(object snapshot);
+    /// <summary>Stores an event that has no effect on the state, with Akka's method.</summary>
+    void Audit(Action stored);
+
+    void Save();
 
     void Reply(object message);
 }
@@ -78,44 +78,52 @@ internal interface IWallet
 /// <summary>Runs each action that it receives, and passes all other messages to an observer.</summary>
 internal sealed class PlainWallet(string id, Action<object> observe) : UntypedPersistentActor, IWallet
 {
+    private ArrayPurse _purse = new([]);
+
     public override string PersistenceId => id;
 
-    public Purse Purse { get; private set; } = new();
-
-    public bool IsConverted => false;
+    public string Describe() => string.Join(' ', _purse.Entries.AsEnumerable());
 
     public void Handle(Action handler) => handler();
 
-    public void Store(IEnumerable<Spent> events, Action<Spent> stored) => PersistAll(events, stored);
+    public void Store(IEnumerable<Spent> events, Action stored) => PersistAll(events, spent =>
+    {
+        _purse = _purse.Add(spent);
+        stored();
+    });
+
+    public void Audit(Action stored) => Persist("audited", _ => stored());
+
+    public void Save() => SaveSnapshot(_purse);
 
     public void Reply(object message) => Sender.Tell(message);
 
     protected override void OnCommand(object message) => (message as Action<IWallet> ?? (_ => observe(message)))(this);
 
-    protected override void OnRecover(object message)
+    protected override void OnRecover(object message) => _purse = message switch
     {
-        if (message is SnapshotOffer offer)
-            Purse = (Purse)offer.Snapshot;
-        else if (message is Spent spent)
-            Purse.Add(spent);
-        else
-            Purse.Outbox.Clear();
-    }
+        SnapshotOffer offer => (ArrayPurse)offer.Snapshot,
+        Spent spent => _purse.Add(spent),
+        _ => _purse,
+    };
 }
 
 /// <summary>The conversion of <see cref="PlainWallet"/>.</summary>
-internal sealed class ConvertedWallet(string id, Action<object> observe, bool isFirstDeployment, bool appliesInPlace)
-    : TransactionalActor<Purse>(new Purse()), IWallet
+/// <param name="id">The persistence id.</param>
+/// <param name="observe">Takes the messages that are no actions.</param>
+/// <param name="isFirstDeployment">Whether the former class may run.</param>
+/// <param name="initial">The empty purse, which all wallets share.</param>
+internal sealed class ConvertedWallet<T>(string id, Action<object> observe, bool isFirstDeployment, T initial)
+    : TransactionalActor<T>(initial), IWallet
+    where T : class, IPurse<T>
 {
     private ICommandTurn _turn = null!;
 
     public override string PersistenceId => id;
 
-    public Purse Purse => State;
-
-    public bool IsConverted => true;
-
     protected override bool SupportsFormerClass => isFirstDeployment;
+
+    public string Describe() => string.Join(' ', typeof(T) == typeof(ViewPurse) ? State.History : ReadState(purse => purse.History));
 
     public void Handle(Action handler) => RunCommand(turn =>
     {
@@ -123,23 +131,25 @@ internal sealed class ConvertedWallet(string id, Action<object> observe, bool is
         handler();
     });
 
-    public void Store(IEnumerable<Spent> events, Action<Spent> stored) => _turn.PersistAll(events, stored);
+    public void Store(IEnumerable<Spent> events, Action stored) => _turn.PersistAll(events, _ => stored());
+
+    public void Audit(Action stored) => Persist("audited", _ => stored());
+
+    public void Save() => SaveSnapshot(ReadState(purse => purse));
 
     public void Reply(object message) => Sender.Tell(message);
 
     protected override void OnMessage(object message) => (message as Action<IWallet> ?? (_ => observe(message)))(this);
 
-    protected override void Recovered(IReadOnlySet<TransactionId> known) => State.Outbox.Clear();
+    protected override T RestoreFormerSnapshot(object snapshot) => (T)snapshot;
 
-    protected override Purse RestoreFormerSnapshot(object snapshot) => (Purse)snapshot;
+    protected override T ApplyFormerEvent(T state, object formerEvent) => formerEvent is Spent spent ? state.Add(spent) : state;
 
-    protected override Purse ApplyFormerEvent(Purse state, object formerEvent) => Apply(state, formerEvent);
-
-    protected override Purse Apply(Purse state, object operation) => (appliesInPlace ? state : state.Copy()).Add((Spent)operation);
+    protected override T Apply(T state, object operation) => state.Add((Spent)operation);
 
     protected override IEnumerable<string> KeysOf(object operation) => ["purse"];
 
-    protected override Vote Check(Purse state, object operation, out string? reason)
+    protected override Vote Check(T state, object operation, out string? reason)
     {
         reason = null;
         return Vote.Yes;

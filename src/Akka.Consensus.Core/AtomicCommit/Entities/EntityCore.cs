@@ -18,17 +18,37 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     // The votes whose decisions are not in Latest. A read has no operation to apply.
     private readonly OrderedDictionary<TransactionId, Func<object>?> _undecided = [];
 
-    // One state for each decision or change that is being written, in the journal's order. The last of them is Latest.
-    private readonly Queue<(TransactionId? Id, TState State)> _pending = new();
+    // One entry for each write, in the journal's order. A decision or a change has the state that it gives. A command's event has none,
+    // because thousands of them may be pending.
+    private readonly Queue<(TransactionId? Id, TState State, object? Event)> _pending = new();
+
+    // The events that are durable, and that nobody has asked to see yet.
+    private readonly List<object> _unapplied = [];
+
+    // Continues from Latest while the last pending write is an event. Nothing else then refers to that state.
+    private Func<IReadOnlyList<object>, TState>? _addEvents;
 
     /// <summary>The state with all durable changes.</summary>
-    public TState State { get; private set; } = initial;
+    public TState State
+    {
+        get
+        {
+            if (_unapplied.Count > 0)
+                State = code.BeginEvents(field)(_unapplied);
+            return field;
+        }
+        private set
+        {
+            field = value;
+            _unapplied.Clear();
+        }
+    } = initial;
 
     /// <summary>The state that also has the changes being written. A checkpoint stores this one.</summary>
     public TState Latest { get; private set; } = initial;
 
     /// <summary>Why the entity begins nothing new with its state; null if it does.</summary>
-    public string? Objection { get; private set; }
+    public string? Objection => role.Objection?.Reason;
 
     /// <summary>The first transaction that has a yes vote and no decision; null if there is none.</summary>
     public TransactionId? OldestUndecided => _undecided.Count == 0 ? null : _undecided.GetAt(0).Key;
@@ -39,12 +59,6 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     /// <summary>Votes on an operation, or lets it wait. If the application throws, nothing is held and no vote was cast.</summary>
     public void Prepare(TimeSpan now, TransactionId id, object operation, Effects effects)
     {
-        if (Objection is not null)
-        {
-            role.Reject(now, id, AbortCause.Failed, Objection, effects);
-            return;
-        }
-
         // Only the check tells whether the operation writes, and the check must not read what an undecided write may change.
         var keys = code.KeysOf(operation);
         if (!TryAcquire(now, id, keys, isWrite: false, effects))
@@ -108,11 +122,22 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     }
 
     /// <summary>Applies all events of a command, or none. Store them before the next vote, and report each as written.</summary>
-    public void AddEvents(IEnumerable<object> events, Func<TState, object, TState> apply)
+    public void AddEvents(IReadOnlyList<object> events)
     {
-        var state = Latest;
-        foreach (var next in events.Select(each => state = apply(state, each)).ToList())
-            Append(id: null, next);
+        if (events.Count == 0)
+            return;
+        try
+        {
+            Latest = (_addEvents ??= code.BeginEvents(Latest))(events);
+        }
+        catch (Exception)
+        {
+            RebuildLatest();
+            throw;
+        }
+
+        foreach (var each in events)
+            _pending.Enqueue((Id: null, State: default!, each));
     }
 
     /// <summary>A decision is being written. Call it before the next vote, because the role already treats the keys as free.</summary>
@@ -129,13 +154,15 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     {
         Invariant.Require(_pending.TryPeek(out var oldest) && oldest.Id == id, "Each pending write has one state, in the journal's order.");
         _pending.Dequeue();
-        State = IsWriting ? oldest.State : Latest;
+        if (!IsWriting)
+            (State, _addEvents) = (Latest, null);
+        else if (oldest.Event is { } stored)
+            _unapplied.Add(stored);
+        else
+            State = oldest.State;
         if (id is { } decided)
             role.Keys.Release(decided);
     }
-
-    /// <summary>Replaces <see cref="State"/> during a command that has changed it in place. The pending states stay as they are.</summary>
-    public void Correct(TState state) => (State, Latest) = (state, IsWriting ? Latest : state);
 
     /// <summary>In recovery: continues with the state of a snapshot, or with that after another actor's event.</summary>
     public void Restore(TState state)
@@ -178,9 +205,6 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         }
     }
 
-    /// <summary>Events are missing, and votes may be among them. The entity only finishes the transactions that it knows.</summary>
-    public void RefuseWork(string reason) => (Objection, role.MayHaveLostVotes) = (reason, true);
-
     /// <summary>An acknowledgement would let the voters forget a commit whose vote a repair can bring back.</summary>
     public bool MustIgnore(IMessage message) =>
         Objection is not null && message is Decide { Decision: Decision.Commit } commit && role.IsNew(commit.Transaction);
@@ -208,8 +232,18 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
 
     private void Append(TransactionId? id, TState next)
     {
-        Latest = next;
-        _pending.Enqueue((id, next));
+        (Latest, _addEvents) = (next, null);
+        _pending.Enqueue((id, next, Event: null));
+    }
+
+    /// <summary>An event that has failed may have left half of its effect in the state of the events before it.</summary>
+    private void RebuildLatest()
+    {
+        var writes = _pending.ToList();
+        var last = writes.FindLastIndex(write => write.Event is null);
+        _addEvents = null;
+        if (last < writes.Count - 1)
+            Latest = code.BeginEvents(last < 0 ? State : writes[last].State)([.. writes.Skip(last + 1).Select(write => write.Event!)]);
     }
 
     /// <summary>Each undecided write may be committed before this operation, after it, or never.</summary>

@@ -20,6 +20,10 @@ internal interface IEntityCode<TState>
 
     /// <summary>Returns the state after an operation that can no longer be refused. A change outside a transaction has no id.</summary>
     TState Commit(TState state, object operation, TransactionId? id);
+
+    /// <summary>Returns a function that applies a command's events, and returns the state with those of all its calls so far.</summary>
+    /// <remarks>A call may change the result of the one before, even if it throws. So many events need only one copy.</remarks>
+    Func<IReadOnlyList<object>, TState> BeginEvents(TState state);
 }
 
 /// <summary>Tries operations before a vote. Each call begins with the same state.</summary>

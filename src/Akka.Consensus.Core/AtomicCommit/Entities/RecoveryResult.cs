@@ -16,18 +16,25 @@ internal sealed record RecoveryResult(bool MayServe, bool MayVote, bool MayTakeS
     /// <summary>Nothing is wrong, but the actor's former class may recover next.</summary>
     public static RecoveryResult Converting { get; } = KeepsEvents with { MayTakeSnapshots = false };
 
-    /// <summary>The state may be wrong, and no later recovery would be better.</summary>
-    public static RecoveryResult Doubtful(string problem) => KeepsEvents with { Problem = problem };
+    /// <summary>Whether a node with a newer release can vote, so that a refused call should try again.</summary>
+    public bool EndsWithRollout { get; init; }
 
-    /// <summary>The stores have data that this release cannot read. Another release recovers all of it, with the later events.</summary>
-    public static RecoveryResult PartlyRead(string problem) => Doubtful(problem) with { MayTakeSnapshots = false };
+    /// <summary>The journal is damaged, but the votes do not depend on it, or an operator has accepted the state.</summary>
+    public static RecoveryResult Accepted(string problem) => KeepsEvents with { Problem = problem };
 
-    /// <summary>Events are missing. Other participants still depend on the votes that it has.</summary>
-    public static RecoveryResult Incomplete(string problem) => PartlyRead(problem) with { MayVote = false };
+    /// <summary>The state may be wrong. Other participants still depend on the votes that it has.</summary>
+    public static RecoveryResult Doubtful(string problem) => new(MayServe: true, false, false, false, problem);
 
-    public static RecoveryResult Unusable(string problem) => Incomplete(problem) with { MayServe = false };
+    public static RecoveryResult Unusable(string problem) => Doubtful(problem) with { MayServe = false };
 
-    /// <summary>Combines two findings. The first one names the problem, so pass the graver one first.</summary>
-    public RecoveryResult And(RecoveryResult other) => new(MayServe && other.MayServe, MayVote && other.MayVote,
-        MayTakeSnapshots && other.MayTakeSnapshots, MayDelete && other.MayDelete, Problem ?? other.Problem);
+    /// <summary>Combines two findings. The graver one names the problem, or else the first.</summary>
+    public RecoveryResult And(RecoveryResult other)
+    {
+        var isOtherGraver = Problem is null || (MayServe && !other.MayServe) || (MayVote && !other.MayVote);
+        return (isOtherGraver ? other : this) with
+        {
+            MayTakeSnapshots = MayTakeSnapshots && other.MayTakeSnapshots,
+            MayDelete = MayDelete && other.MayDelete,
+        };
+    }
 }

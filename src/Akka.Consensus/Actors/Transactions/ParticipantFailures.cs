@@ -63,7 +63,7 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
             Put(name, Describe(isWrite ? "cannot write to its journal" : "cannot recover", cause), isWrite);
     }
 
-    public void AddRefusal(string name, string problem) => Put(name, Shorten($"refuses to start. {problem}"), isWrite: false);
+    public void AddRefusal(string name, string symptom) => Put(name, Shorten(symptom), isWrite: false);
 
     /// <summary>Takes the failure of any actor's constructor. A stopped actor has lost its type, so it may be a participant.</summary>
     public void AddFailedCreation(IActorRef actor, Exception cause)

@@ -22,7 +22,8 @@ internal interface IEntityActor<TState>
 
     bool SupportsFormerClass { get; }
 
-    IReadOnlyCollection<string> EventTags { get; }
+    /// <summary>Whether an override says that the former class may run. New actors have the default too.</summary>
+    bool ExpectsFormerClass { get; }
 
     bool MayChangeStateInPlace { get; }
 
@@ -55,9 +56,6 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     /// <summary>A recovery needs at most one copy for all its events: of the initial state, which other entities may share.</summary>
     public StateFold<TState>? Replay { get; set; }
 
-    /// <summary>An unused fold of the visible state. Any other fold ends it, because that may replace the state.</summary>
-    public StateFold<TState>? NextFold { get; set; }
-
     /// <summary>Null unless the recovery has read only a part of an operation, which another release has stored.</summary>
     public string? UnknownMember { get; private set; }
 
@@ -83,7 +81,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public IReadOnlyList<string> KeysOf(object operation) => [.. actor.KeysOf(operation)];
 
-    public ITrial<TState> BeginTrial(TState state) => new StateTrial<TState>(actor, wiring, () => Fold(state));
+    public ITrial<TState> BeginTrial(TState state) => new StateTrial<TState>(actor, wiring, () => FoldOrRefuse(state));
 
     public TState Commit(TState state, object operation, TransactionId? id)
     {
@@ -109,30 +107,34 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     public TState ApplyFormer(TState state, object stored) =>
         actor.IsInSnapshot ? state : AddToReplay(state, actor.ApplyFormerEvent, stored);
 
-    /// <summary>Applies an event of the application as a replay will find it, and leaves the given state unchanged.</summary>
-    public TState ApplyEvent(TState state, object row, StateFold<TState>? prepared = null)
+    public Func<IReadOnlyList<object>, TState> BeginEvents(TState state)
     {
-        NextFold = null;
-
-        // An application that is known to change its state in place accepts copies, so it needs no rehearsal.
-        return ChangesInPlace ? ApplyInPlace(prepared is null ? ObjectCopy.Of(state) : prepared.Copy, row)
-            : (prepared ?? Fold(state)).Add(actor.ApplyFormerEvent, PayloadOf(row));
+        var fold = FoldOrRefuse(state);
+        return rows => ApplyEvents(fold, rows);
     }
 
-    public TState ApplyInPlace(TState copy, object row) => actor.ApplyFormerEvent(copy, ObjectCopy.Of(PayloadOf(row)));
+    /// <summary>Each call gets a copy of its event, so that the state shares no mutable object with the application.</summary>
+    public TState ApplyEvents(StateFold<TState> fold, IReadOnlyList<object> rows) => fold.Add((first, _) => rows.Aggregate(first,
+        (state, row) => actor.ApplyFormerEvent(state, ObjectCopy.Of(row is Tagged tagged ? tagged.Payload : row))), argument: "");
 
     public StateFold<TState> Fold(TState state)
     {
-        NextFold = null;
         var fold = new StateFold<TState>(state, actor.MayChangeStateInPlace) { OnChangeInPlace = () => ChangesInPlace = true };
         if (fold.Original?.Size > ManyElements)
-            Warn($"copies more than {ManyElements} elements for each operation, because its state has mutable parts such as arrays.");
-        if (fold.Original?.Unchecked is { } type)
-            Warn($"cannot copy or compare the {type.Name} in its state. A change of it is applied repeatedly, and also after an abort.");
+        {
+            reports.Problems.Report($"{actor.GetType().Name} copies more than {ManyElements} elements for each operation, because its "
+                + "state has mutable parts such as arrays. Use immutable collections. If no code changes the state in place, you can "
+                + "instead override MayChangeStateInPlace with false.", degrades: false);
+        }
+
         return fold;
     }
 
-    private static object PayloadOf(object row) => row is Tagged tagged ? tagged.Payload : row;
+    /// <summary>For new work. A replay or a commit applies its operation once, and must not fail.</summary>
+    private StateFold<TState> FoldOrRefuse(TState state) => Fold(state) is var fold && fold.Original?.Unchecked is { } type
+        ? throw new InvalidOperationException($"The state of {actor.GetType().Name} has a {type.Name}, which cannot be copied, so an "
+            + "aborted operation could change it. Move it into a field of the actor.")
+        : fold;
 
     /// <summary>
     /// A snapshot may follow the recovery, before any trial has shown a change in place. A search after each event would be slow, so only
@@ -147,8 +149,4 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
         ChangesInPlace |= before?.FindChange() is not null;
         return next;
     }
-
-    private void Warn(string problem) => reports.Problems.Report($"{actor.GetType().Name} {problem} If Check and Apply change nothing in "
-        + "place, override MayChangeStateInPlace with false, or set akka.consensus.transactions.copy-mutable-state = off.",
-        degrades: false);
 }

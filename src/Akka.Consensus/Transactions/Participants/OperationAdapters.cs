@@ -24,7 +24,7 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
         var adapter = AdapterOf(operation);
         if (adapter is IdentityEventAdapter || Problem is not null)
             return;
-        var ignored = $"The event adapter for {operation.GetType()} is not applied to operations of transactions. Convert them in the "
+        var ignored = $"The event adapter for {operation.GetType().Name} is not applied to operations of transactions. Convert them in the "
             + "serializer or in Apply, tag them with EventTags, and remove the adapter's binding.";
         problems.Report(ignored, degrades: false);
         if (actor.IsRecovering && Converts(adapter, operation))
@@ -45,6 +45,8 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
         Akka.Serialization.Serialization.WithTransport(system, () => serializer.ToBinary(payload));
         return adapted is Tagged;
     }
+
+    public bool AddsTags(object stored) => ApplicationCode.TryGet(() => AdapterOf(stored).ToJournal(stored) is Tagged);
 
     /// <summary>The path of an actor's journal in the configuration.</summary>
     public static string JournalOf(IPersistentIdentity actor, Config config) =>

@@ -53,7 +53,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _owners = new VoteOwners(Role);
         _traces = new BranchTraces(Role, WhenDurable);
         OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings);
-        if (Role.StableName is not null && Context.System.Settings.Setup.Get<MovableJournalSetup>().Value?.PluginId is { } shared)
+        if (Role.StableName is not null && Context.System.Settings.Setup.Get<TestKitSetup>().Value?.MovableJournal is { } shared)
             JournalPluginId = shared;
         int? interval = SnapshotStores.IsChosen(Context.System.Settings.Config) ? Wiring.Settings.ParticipantSnapshotInterval : null;
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
@@ -102,9 +102,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private protected ParticipantJournal OwnJournal { get; }
 
     private protected CheckpointWriter Snapshots { get; }
-
-    /// <summary>Whether a snapshot must wait for a command that changes the state in place.</summary>
-    private protected virtual bool IsUnsettled => false;
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
@@ -234,7 +231,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 OwnRecovery.Restore(offer);
                 Snapshots.Plan.Recovered(offer.Metadata, offer.Snapshot as ParticipantCheckpoint);
                 break;
-            case RecoveryCompleted when !_checks.CheckJournal(OwnRecovery.HasSkippedNumbers) || !CheckState():
+            case RecoveryCompleted when !CheckState():
                 Context.Stop(Self);
                 break;
             case RecoveryCompleted:
@@ -306,8 +303,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (!_effects.TryExecute())
             return;
         _traces.Update();
-        if (!IsUnsettled)
-            Snapshots.TakeIfDue(Role, OwnJournal);
+        Snapshots.TakeIfDue(Role, OwnJournal);
         if (Role.IsSettled)
             Wiring.Active.Forget(Wiring.Name);
         if (Role.Branches.Count > 0)
@@ -319,10 +315,17 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// </summary>
     private protected void Do(PrepareBranch prepare)
     {
-        _checks.CheckEnlistment(prepare.Transaction);
+        if (Role.Objection is var (cause, reason))
+        {
+            Reject(prepare.Transaction.Id, cause, reason);
+            return;
+        }
+
         using var scope = _traces.EnterPrepare(prepare.Transaction.Id);
         try
         {
+            if (_checks.CheckEnlistment(prepare.Transaction) is { } mistake)
+                throw new InvalidOperationException(mistake);
             var operation = Read(prepare.Operation);
             if (Wiring.OperationChecks.FindUnknownMember(prepare.Operation, operation) is { } unknown)
                 VoteToRetry(prepare.Transaction.Id, unknown);
@@ -389,10 +392,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <returns>Whether the participant may start.</returns>
     private bool CheckState()
     {
-        var result = OwnRecovery.Complete();
-        if (result.Problem is { } problem)
+        var ofJournal = _checks.JudgeJournal(OwnRecovery.HasSkippedNumbers, Wiring.Settings.IsForDevelopment);
+        var result = OwnRecovery.Complete(ofJournal.And(_checks.JudgeShard()));
+        if (result.Problem is not null)
         {
-            Reports.ReportState(problem, result.MayServe);
+            Reports.ReportState(result);
             Snapshots.Plan.KeepRecovered();
         }
         else
@@ -407,8 +411,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         _lease?.Start();
         Reports.Succeeded(isWrite: false);
-        _checks.CheckShard();
-        _checks.CheckOwners(_owners);
         Snapshots.Plan.Start();
         if (OwnRecovery.WantsSnapshot)
             Snapshots.Plan.Hasten();

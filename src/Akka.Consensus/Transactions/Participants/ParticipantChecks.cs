@@ -6,67 +6,52 @@ using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;
 
-/// <summary>Finds the setups in which a participant would lose a vote or miss a decision.</summary>
+/// <summary>Finds the setups in which a participant would lose a vote, miss a decision, or run twice.</summary>
 internal sealed class ParticipantChecks(IActorContext context, IPersistentIdentity actor, ParticipantRole role, ParticipantReports reports)
 {
     private ParticipantProblems Problems => reports.Problems;
 
-    /// <summary>Another name alone is no problem: an actor may have a new address, and a region a new name.</summary>
-    public void CheckOwners(VoteOwners owners)
-    {
-        var other = role.Branches.Select(b => owners.RivalIn(b.Transaction)).FirstOrDefault(rival => rival is not null);
-        if ((other ?? (IsOfSameRegion(owners.Latest) ? owners.Latest : null)) is { } owner)
-            reports.ReportOtherOwner(owner);
-    }
-
     // EnlistEntity cannot try the extractor with the application's other messages.
-    public void CheckShard()
-    {
-        if (MovableParticipants.IsInOtherShard(context.Self))
-        {
-            Problems.Report($"The message extractor of {MovableParticipants.RouteOf(role.StableName!)} sends transactions and other "
-                + "messages to different shards, so an entity can run twice. Let ShardId depend only on the entity id.", degrades: true);
-        }
-    }
+    public RecoveryResult JudgeShard() => MovableParticipants.IsInOtherShard(context.Self)
+        ? RecoveryResult.Unusable($"The message extractor of {MovableParticipants.RouteOf(role.StableName!)} sends transactions and "
+            + "other messages to different shards, so an entity can run twice. Let ShardId depend only on the entity id.")
+        : RecoveryResult.Sound;
 
-    /// <returns>Whether the recovered state may be used.</returns>
-    public bool CheckJournal(bool hasGaps)
+    public RecoveryResult JudgeJournal(bool hasGaps, bool isForDevelopment)
     {
         var config = context.System.Settings.Config;
         var plugin = OperationAdapters.JournalOf(actor, config);
         var type = config.GetString($"{plugin}.class", "");
-        if (type.Contains("MemoryJournal", StringComparison.Ordinal))
+        var result = RecoveryResult.Sound;
+        if (type.Contains("RedisJournal", StringComparison.Ordinal))
+        {
+            result = RecoveryResult.Doubtful($"The journal {plugin} accepts a repeated sequence number, so two instances of a participant "
+                + $"could both vote. {ReplayCheck.FencingRemedy}");
+        }
+        else if (type.Contains("MemoryJournal", StringComparison.Ordinal)
+            || IsSqliteInMemory(config.GetString($"{plugin}.connection-string", "")))
         {
             role.MayHaveLostVotes = true;
-            Problems.Report($"{ParticipantProblems.InMemoryJournal} {plugin}. After a restart, a committed transaction can be applied only "
-                + "in part. Set akka.persistence.journal.plugin to a durable journal.", degrades: true);
-        }
-        else if (type.Contains("RedisJournal", StringComparison.Ordinal))
-        {
-            var unfenced = $"The journal {plugin} accepts a repeated sequence number, so two instances of a participant can both vote. "
-                + ReplayCheck.FencingRemedy;
-            Problems.Report(unfenced, degrades: false);
-            reports.ReportUnfenced(plugin, unfenced);
+            if (isForDevelopment || context.System.Settings.Setup.Get<TestKitSetup>().HasValue)
+                Problems.Report($"{ParticipantProblems.InMemoryJournal} {plugin}. Production needs a durable journal.", degrades: true);
+            else
+                result = RecoveryResult.Doubtful($"The journal {plugin} loses its events when the process stops. Configure a durable one, "
+                    + "for example with WithSqlPersistence. For development, call WithConsensusForDevelopment.");
         }
 
         if (role.StableName is null || ReplayFilterCheck.FindProblem(config, plugin) is not { } problem)
-            return true;
+            return result;
         Problems.Report(problem, degrades: true);
-        if (!hasGaps)
-            return true;
-        reports.ReportFilteredEvents(problem);
-        return false;
+        return hasGaps ? RecoveryResult.Unusable($"Some of its events were not replayed. {problem}") : result;
     }
 
-    public void CheckEnlistment(Transaction transaction)
-    {
-        if (role.StableName is { } name && role.NameIn(transaction) != name)
-        {
-            Problems.Report($"A transaction has enlisted {MovableParticipants.RouteOf(name)} by an actor path. If the actor moves after "
-                + "its vote, the decision never reaches it. Use EnlistEntity or EnlistSingleton.", degrades: false);
-        }
-    }
+    /// <returns>Why the participant must vote no; null if it need not.</returns>
+    public string? CheckEnlistment(Transaction transaction) => role.StableName is { } name && role.NameIn(transaction) != name
+        ? $"The transaction has enlisted {MovableParticipants.RouteOf(name)} by an actor path, so its decision would be lost if the "
+            + "actor moved. Use EnlistEntity or EnlistSingleton."
+        : null;
 
-    private bool IsOfSameRegion(string? other) => other is not null && role.StableName is { } name && other != name
-        && MovableParticipants.RouteOf(other) == MovableParticipants.RouteOf(name);
+    private static bool IsSqliteInMemory(string connection) => connection.Split(';', '?', '&')
+        .Select(part => part.Replace(" ", "", StringComparison.Ordinal).ToUpperInvariant())
+        .Any(part => part is "MODE=MEMORY" || part.EndsWith(":MEMORY:", StringComparison.Ordinal));
 }

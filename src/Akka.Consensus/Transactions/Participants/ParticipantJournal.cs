@@ -30,7 +30,7 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     public void Store(object row, Action? done)
     {
         var discarded = recovery.HasTransactions ? 0 : Math.Max(recovery.DiscardedUpTo, DiscardedUpTo);
-        recovery.Stored(isOfCommand: false);
+        recovery.Stored();
         if (discarded > 0)
         {
             // Before a participant's row, a gap would count as a loss. And a deletion may have left its events' effects in the state.
@@ -45,7 +45,6 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// <summary>Writes all events or none. The actor handles no message until the last callback has run.</summary>
     public void StoreCommandEvents(List<object> rows, Action<object> done)
     {
-        recovery.Stored(isOfCommand: true);
         var (written, next) = (rows.ConvertAll(row => Begin(row, () => done(row))), 0);
         actor.PersistAll(rows, _ => written[next++]());
     }

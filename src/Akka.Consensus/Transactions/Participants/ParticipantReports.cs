@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Internals;
 using Akka.Event;
@@ -92,27 +93,23 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
     }
 
     /// <summary>Logs a problem, which degrades health until the participant recovers without one.</summary>
-    public void ReportState(string problem, bool mayStart = true)
+    public void ReportState(RecoveryResult result)
     {
-        LogAndReport(Id, $"The participant {Id} {(mayStart ? "may have a wrong state" : "refuses to start")}. {problem}");
-        if (!mayStart)
-            _failures.AddRefusal(Name, problem);
+        var effect = !result.MayServe ? "refuses to start"
+            : result.MayVote ? "may have a wrong state"
+            : "may have a wrong state, so it refuses transactions and commands";
+        LogAndReport(Id, $"The participant {Id} {effect}. {result.Problem}");
+        if (!result.MayServe)
+            ReportSilence($"{effect}. {result.Problem}");
     }
+
+    /// <summary>Gives the callers a cause if the participant does not vote at all.</summary>
+    /// <param name="symptom">Completes the sentence "The participant X".</param>
+    public void ReportSilence(string symptom) => _failures.AddRefusal(Name, symptom);
 
     /// <summary>The next instance would fail in the same way, so only a snapshot ends the report.</summary>
     public void ReportNoSnapshots(long events, string cause) => Report($"{Id}\nsnapshot",
         $"The participant {Id} has stored {events} events without a snapshot, and each recovery replays them. {cause}", isPermanent: true);
-
-    public void ReportDeletion(string? needForEvents)
-    {
-        if (needForEvents is not null)
-            Warn("deletion", $"has deleted events. {needForEvents}");
-        if (role.StableName is not null)
-        {
-            Problems.Report($"{actor.GetType().Name} deletes its events, which keep a paused former instance from voting. Call "
-                + "DeleteMessages only to erase data. To save space, set akka.consensus.transactions.prune-events-after.", degrades: false);
-        }
-    }
 
     public void SnapshotSaved() => Problems.ResolveEntity($"{Id}\nsnapshot");
 
@@ -125,20 +122,6 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
     public void ReportDuplicate() => LogAndReport($"{Id}\nduplicate",
         $"The PostgreSQL participant {Id} runs more than once, and only the actor that started last can vote. Replace the actors on all "
         + "nodes with one cluster singleton, which WithPostgresParticipant starts. This report ends when this process restarts.");
-
-    public void ReportOtherOwner(string owner) => LogAndReport($"{Id}\nowner",
-        $"The journal of {Id} has a vote of {owner}, but {role.StableName ?? $"{context.Self.Path}"} has recovered from it. Give each "
-        + "participant its own persistence id. If the database ignores case, accents or trailing spaces, use a binary collation or "
-        + "normalize the entity ids.");
-
-    public void ReportUnfenced(string plugin, string problem) =>
-        Report($"{plugin}\njournal", $"The participant {Id} is not fenced. {problem}", isPermanent: true);
-
-    public void ReportFilteredEvents(string problem)
-    {
-        LogAndReport(Id, $"{Id} is stopping, because some of its events were not replayed. {problem}");
-        _failures.AddRefusal(Name, problem);
-    }
 
     private void LogAndReport(string key, string problem)
     {

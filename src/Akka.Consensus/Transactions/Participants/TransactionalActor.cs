@@ -14,25 +14,29 @@ namespace Akka.Consensus.Transactions;
 /// ever undone. From its vote until the decision, the actor holds the keys that the operation touches.
 /// Read-only operations can share a key.
 /// </summary>
-/// <typeparam name="TState">The type of the state. Prefer an immutable one: a mutable state is copied twice for a commit.</typeparam>
+/// <typeparam name="TState">The type of the state. Prefer an immutable one: a mutable state is copied for each use.</typeparam>
 /// <remarks>
 /// Each operation is applied once, even if its messages arrive several times. <see cref="IAtomicTransaction.ExecuteAsync"/> waits for a
 /// held key, and <see cref="IAtomicTransaction.CommitAsync"/> is aborted. Operations and results are stored in the journal, and the state
 /// in snapshots: use serializers that stay compatible for years.
 /// <para>A receive timeout above 1 s is postponed for about 1 s after a commit, until the voters let the actor forget that commit. An
 /// entity that stops earlier is started again for that message, and writes a further row.</para>
-/// <para>The journal's event adapters are not applied to operations. If one would have converted a replayed operation, the actor reports a
-/// problem, and takes no snapshots.</para>
+/// <para>The journal's event adapters are not applied to operations. If one would have converted a replayed operation, the actor refuses
+/// transactions and commands.</para>
 /// </remarks>
 public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActor<TState>
 {
+    private static readonly string? MutablePart = Immutability.FindMutablePart(typeof(TState));
+
+    // An instance of its own, which tells the default from an override without tags.
+    private static readonly IReadOnlyCollection<string> DefaultTags = new List<string>().AsReadOnly();
+
     private readonly EntityCore<TState> _core;
     private readonly EntityState<TState> _stored;
     private readonly OwnEventChecks<TState> _ownEvents;
     private readonly CommandQueue<TState> _commands;
     private readonly HookBarrier _barrier;
-    private readonly EntityCode<TState> _code;
-    private readonly CommandState<TState> _visible;
+    private readonly Erasure _erasure;
     private readonly StoreRequests _requests;
     private readonly bool _appliesFormerEvents;
 
@@ -42,6 +46,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     // The argument of the running call of the application, whose code may use the property State instead.
     private (bool IsSet, TState State) _argument;
     private ParticipantRefusal? _refusal;
+    private bool _hasDefaultSupport;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="initial">The state before the first operation.</param>
@@ -49,33 +54,36 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         : base(isOneJournal: true)
     {
         var adapters = new OperationAdapters(this, (ExtendedActorSystem)Context.System, Extension, Problems);
-        var code = _code = new EntityCode<TState>(this, Wiring, Reports, adapters);
+        var code = new EntityCode<TState>(this, Wiring, Reports, adapters);
         var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _core = new EntityCore<TState>(Role, code, initial);
-        OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters);
-        _ownEvents = new OwnEventChecks<TState>(this, code, adapters, OwnRecovery, Reports);
+        _ownEvents = new OwnEventChecks<TState>(this, code, adapters);
+        OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters, _ownEvents);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
-        _visible = new CommandState<TState>(_core, code, new StateGuard<TState>(this, _core, code, Problems));
+        _erasure = new Erasure(this, OwnRecovery, Snapshots, OwnJournal);
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
-            new CommandEvents<TState>(_core, _visible, OwnJournal, _ownEvents, Execute), OwnJournal, Reports);
+            new CommandEvents<TState>(_core, OwnJournal, _ownEvents, _erasure, Execute), OwnJournal, Reports);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
-    protected TState State => _argument.IsSet ? _argument.State : _visible.Expose();
+    /// <exception cref="InvalidOperationException">The type of the state is mutable. Use <see cref="ReadState"/>.</exception>
+    protected TState State => MutablePart is null || _argument.IsSet ? CurrentState : throw new InvalidOperationException(
+        $"{GetType().Name} cannot use State, because {MutablePart} is mutable. Read the state with ReadState(s => ...), and change it "
+        + "only in Apply and ApplyFormerEvent. Or use records and immutable collections.");
 
     /// <summary>
-    /// Whether <see cref="Check"/> or <see cref="Apply"/> may change the state in place. Return false to save the copies of a large state
-    /// whose type is mutable. A change in place then corrupts the state. The default is
+    /// Whether any code may change the state in place. Return false to save the copies of a large state whose type is mutable, also in
+    /// <see cref="ReadState"/>. A change in place then corrupts the state. The default is
     /// <c>akka.consensus.transactions.copy-mutable-state</c>.
     /// </summary>
     /// <remarks>
     /// Delegates, actor references and the static instances of an enum-like class are not copied. If an operation changes the state through
-    /// one of these, the actor fails. A part that owns a resource, such as native memory or a channel, is neither copied nor compared.
+    /// one of these, the actor fails. A state with a part that owns a resource, such as native memory or a channel, is refused.
     /// </remarks>
     protected virtual bool MayChangeStateInPlace => Wiring.Settings.CopiesMutableState;
 
@@ -91,7 +99,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     protected virtual IEqualityComparer<TState>? SnapshotComparer => null;
 
     /// <summary>The tags of the events that <see cref="CommittedOperations"/> needs, for queries by tag. None by default.</summary>
-    protected virtual IReadOnlyCollection<string> EventTags => [];
+    /// <remarks>An actor whose own events have tags refuses transactions unless it overrides this, if only with none.</remarks>
+    protected virtual IReadOnlyCollection<string> EventTags => DefaultTags;
 
     /// <summary>
     /// Whether events stay in the journal after a snapshot, as projections need. By default they do if they have tags. Sharded entities
@@ -105,16 +114,22 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// own before its first transaction or <see cref="TryChange"/>. Return false when you will not roll back, or if there is no such class.
     /// </summary>
     /// <remarks>
-    /// Until that transaction or change, the actor stores nothing that the former class cannot read. So begin those only when that class
-    /// will not run again. Meanwhile, snapshots and deletions work as in that class, and each start searches the events before such a
-    /// snapshot for votes.
+    /// Until that transaction or change, the actor stores nothing that the former class cannot read, and while an override returns true,
+    /// it refuses the first one. Meanwhile, snapshots and deletions work as in that class, and each start searches the events before such
+    /// a snapshot for votes.
     /// </remarks>
-    protected virtual bool SupportsFormerClass => true;
+    protected virtual bool SupportsFormerClass => _hasDefaultSupport = true;
 
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    private protected sealed override bool IsUnsettled => _visible.IsUnsettled;
+    private TState CurrentState => _argument.IsSet ? _argument.State : _core.State;
+
+    /// <summary>Null unless a query by tag would find the events of commands, and miss those of transactions.</summary>
+    private string? MissingTags => _ownEvents.HasSeenTags && ReferenceEquals(EventTags, DefaultTags)
+        ? $"{GetType().Name} tags its own events, so a query by tag would miss its transactions. Override EventTags with those tags, or "
+            + "with none if no projection needs the transactions."
+        : null;
 
     bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
 
@@ -122,7 +137,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     bool IEntityActor<TState>.SupportsFormerClass => SupportsFormerClass;
 
-    IReadOnlyCollection<string> IEntityActor<TState>.EventTags => EventTags;
+    bool IEntityActor<TState>.ExpectsFormerClass => SupportsFormerClass && !_hasDefaultSupport;
 
     bool IEntityActor<TState>.IsInSnapshot => OwnRecovery.IsInSnapshot;
 
@@ -192,7 +207,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>
     /// Returns the state after an event of the application: one of <see cref="RunCommand"/>, or one that another persistent actor has
     /// stored under this persistence id. If this class still stores events with Akka's <c>Persist</c>, give them types of their own, and
-    /// return the state unchanged for those. Without an override, the entity ignores all such events, and reports a problem. It must have
+    /// return the state unchanged for those. Without an override, the entity refuses all work once it has such an event. It must have
     /// no side effects.
     /// </summary>
     protected virtual TState ApplyFormerEvent(TState state, object formerEvent)
@@ -212,6 +227,17 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Handles a message of the application, outside transactions. By default it is unhandled.</summary>
     protected override void OnMessage(object message) => Unhandled(message);
 
+    /// <summary>Reads the state with all durable changes, whatever its type.</summary>
+    /// <typeparam name="T">The type of the result.</typeparam>
+    /// <param name="read">
+    /// Gets a copy if the state is mutable. A change of that copy has no effect on the actor, and the function may return any part of it.
+    /// </param>
+    protected T ReadState<T>(Func<TState, T> read)
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        return read(MutablePart is not null && MayChangeStateInPlace ? ObjectCopy.Of(CurrentState) : CurrentState);
+    }
+
     /// <summary>The transaction that holds a key; null if there is none.</summary>
     protected TransactionId? HolderOf(string key) => Role.Keys.HolderOf(key);
 
@@ -222,8 +248,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <returns>Whether the change is possible.</returns>
     protected bool TryChange(object operation, Action done, out string? reason)
     {
-        _visible.UndoRepeat();
-        if (!_core.TryChange(operation, out var change, out reason))
+        reason = OwnRecovery.AwaitsRollback ? ParticipantRecovery.RollbackRemedy : MissingTags;
+        if (reason is not null || !_core.TryChange(operation, out var change, out reason))
             return false;
         if (change is null)
         {
@@ -233,7 +259,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
         Store(change, () =>
         {
-            _visible.Written(id: null, state => _code.BeginTrial(state).Apply(() => Read(change.Operation)));
+            _core.Written(id: null);
             if (_hasHook)
                 Reports.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(Read(change.Operation))));
             done();
@@ -246,8 +272,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// of this actor is undecided, usually immediately. Until then, and until its events are stored, the actor's later messages wait.
     /// </summary>
     /// <remarks>
-    /// The command is refused after <c>akka.consensus.transactions.command-timeout</c>, if the actor stops first, or if its recovery has
-    /// missed events. The handler has then not run. A command without a sender, such as that of a timer or a hook, outlasts the timeout.
+    /// The command is refused after <c>akka.consensus.transactions.command-timeout</c>, if the actor stops first, or if its state may be
+    /// wrong. The handler has then not run. A command without a sender, such as that of a timer or a hook, outlasts the timeout.
     /// If a handler throws after a wait, its sender gets a <see cref="Status.Failure"/>, and the actor fails.
     /// <para>While a command waits, new attempts of <c>ExecuteAsync</c> wait too, and <c>CommitAsync</c> is aborted. Waiting commands and
     /// transactions then take turns. After a timeout, further commands are refused without waiting, until the blocking transaction is
@@ -268,14 +294,15 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Stores a snapshot, and replies as Akka's method does. It fails while the state lacks stored data.</summary>
     /// <remarks>
     /// The argument lacks the votes and ids. So it is stored only while the former class may run: see <see cref="SupportsFormerClass"/>.
-    /// Afterwards the actor stores its own snapshot instead, which has <see cref="State"/> as the running handler or callback leaves it.
+    /// Afterwards the actor stores its own snapshot instead, with the state as the running handler or callback leaves it.
     /// </remarks>
-    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(_visible.Correct(Detach(snapshot))));
+    public new void SaveSnapshot(object snapshot) => Request(() => _requests.SaveSnapshot(snapshot));
 
     /// <summary>Deletes events once a snapshot replaces them, and replies as Akka's method does.</summary>
     /// <remarks>
-    /// It fails while the state lacks stored data, or without a reliable snapshot store. The events of a sharded entity or a singleton also
-    /// fence its former instances. So use it there to erase data, and <c>akka.consensus.transactions.prune-events-after</c> to save space.
+    /// It fails while the state lacks stored data, or without a reliable snapshot store. It also fails in a sharded entity or a singleton,
+    /// whose events fence its former instances, unless an override of <see cref="SupportsFormerClass"/> returns true. Use
+    /// <see cref="ICommandTurn.EraseAsync"/> to erase data, and <c>akka.consensus.transactions.prune-events-after</c> to save space.
     /// </remarks>
     public new void DeleteMessages(long toSequenceNr) => Request(() => _requests.DeleteMessages(toSequenceNr));
 
@@ -289,16 +316,14 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     public override void AroundPreRestart(Exception cause, object message)
     {
-        _barrier.Release();
-        _commands.Abandon();
+        Abandon();
         base.AroundPreRestart(cause, message);
     }
 
     /// <inheritdoc/>
     public override void AroundPostStop()
     {
-        _barrier.Release();
-        _commands.Abandon();
+        Abandon();
         base.AroundPostStop();
         if (((_hasHook && _core.IsWriting) || _commands.IsWaiting || Snapshots.IsAwaited) && !Reports.HasFailed)
         {
@@ -309,27 +334,39 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     }
 
     /// <inheritdoc/>
-    protected sealed override void Prepare(TransactionId id, object operation) => _core.Prepare(Clock.Now, id, operation, Output);
+    protected sealed override void Prepare(TransactionId id, object operation)
+    {
+        if (MissingTags is { } mistake)
+            throw new InvalidOperationException(mistake);
+        _core.Prepare(Clock.Now, id, operation, Output);
+    }
 
     /// <summary>Makes a durable decision visible in <see cref="State"/>, and releases its keys.</summary>
-    protected sealed override void Finish(TransactionId id, object operation, Decision decision) => _visible.Written(id, apply: null);
+    protected sealed override void Finish(TransactionId id, object operation, Decision decision) => _core.Written(id);
 
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
         message = CommandQueue<TState>.Unwrap(message);
-        var before = LastSequenceNr;
+        if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr
+            && !OwnJournal.Awaits(row.Payload) && _ownEvents.FindEffect(row.Payload, _core.State) is { } problem)
+            Reports.ReportState(OwnRecovery.Restrict(RecoveryResult.Doubtful(problem)));
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
         var isHandled = _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
             : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
-        if (message is WriteMessageSuccess written && LastSequenceNr > before)
-            _ownEvents.CheckWritten(written.Persistent.Payload, _core.State);
         _commands.AnnounceTurn();
         return isHandled;
     }
 
-    private protected override bool Ignores(IMessage message) => _core.MustIgnore(message);
+    // Even a no vote is a row that the former class cannot read.
+    private protected override bool Ignores(IMessage message)
+    {
+        if (!OwnRecovery.AwaitsRollback)
+            return _core.MustIgnore(message);
+        Reports.ReportSilence($"refuses transactions. {ParticipantRecovery.RollbackRemedy}");
+        return true;
+    }
 
     private protected sealed override void Expect(FinishBranch finish) => _core.Expect(finish);
 
@@ -373,11 +410,12 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
 
-    // The store serializes the argument later, when a handler may already have applied its next event to a part of it.
-    // A copy breaks comparisons by reference, so an actor that has changed nothing in place keeps its argument.
-    private object Detach(object snapshot) => OwnRecovery.IsConverting && _visible.IsChangedInPlace
-        ? ApplicationCode.TryGet<object?>(() => ObjectCopy.Of(snapshot)) ?? snapshot
-        : snapshot;
+    private void Abandon()
+    {
+        _barrier.Release();
+        _commands.Abandon();
+        _erasure.Abandon();
+    }
 
     // No further message may arrive that would start the snapshot.
     private void Request(Action request)

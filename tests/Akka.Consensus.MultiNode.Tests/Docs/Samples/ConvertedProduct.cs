@@ -16,9 +16,6 @@ internal static partial class Inventory
 
         protected override bool SupportsFormerClass => isFirstDeployment;
 
-        // Saves copying a state's lists for each event. Remove it if your code changes the state in place.
-        protected override bool MayChangeStateInPlace => false;
-
         protected override Stock ApplyFormerEvent(Stock state, object formerEvent) => state.After((Adjusted)formerEvent);
 
         protected override Stock RestoreFormerSnapshot(object snapshot) => (Stock)snapshot;

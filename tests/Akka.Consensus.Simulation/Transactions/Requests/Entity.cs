@@ -35,6 +35,9 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
 
     public WriteHistory Commit(WriteHistory state, object operation, TransactionId? id) => state.Write(id!.Value, (Access)operation);
 
+    public Func<IReadOnlyList<object>, WriteHistory> BeginEvents(WriteHistory state) =>
+        events => state = events.Aggregate(state, EntityCommands.Apply);
+
     public override ParticipantCheckpoint CheckpointOf(ParticipantRole core)
     {
         var name = $"{_saved.Count}";

@@ -99,7 +99,7 @@ internal sealed class EntityCommands(RoleHost host, EntityCore<WriteHistory> ent
         }
 
         var stored = new Changed(new Operation(1, access.Letters, Value.Of(id)));
-        entity.AddEvents([stored], Apply);
+        entity.AddEvents([stored]);
         _isStoring = true;
         effects.Persist(stored);
         effects.TellWhenDurable(new Stored(call));

@@ -4,10 +4,11 @@ using Akka.Consensus.Core.AtomicCommit.Entities;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Stores the events of the command that has the turn.</summary>
-internal sealed class CommandEvents<TState>(EntityCore<TState> core, CommandState<TState> state, ParticipantJournal journal,
-    OwnEventChecks<TState> checks, Action afterCallback) : ICommandTurn
+internal sealed class CommandEvents<TState>(EntityCore<TState> core, ParticipantJournal journal, OwnEventChecks<TState> checks,
+    Erasure erasure, Action afterCallback) : ICommandTurn
 {
-    public bool IsOpen => state.IsInTurn;
+    /// <summary>Whether a handler or one of its callbacks is running. No transaction can have voted since its turn began.</summary>
+    public bool IsOpen { get; private set; }
 
     /// <summary>An async lambda converts to an action. It would continue outside the actor, where an exception ends the process.</summary>
     public static void RequireSynchronous(Delegate action, [CallerArgumentExpression(nameof(action))] string? name = null)
@@ -17,7 +18,18 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, CommandStat
             throw new ArgumentException("A command cannot await. Await before RunCommand, or use PipeTo for later work.", name);
     }
 
-    public void Run(Action<ICommandTurn> handler) => state.Run(() => handler(this));
+    public void Run(Action<ICommandTurn> handler)
+    {
+        IsOpen = true;
+        try
+        {
+            handler(this);
+        }
+        finally
+        {
+            IsOpen = false;
+        }
+    }
 
     public void Persist<TEvent>(TEvent newEvent, Action<TEvent> stored)
         where TEvent : notnull => PersistAll([newEvent], stored);
@@ -31,14 +43,16 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, CommandStat
             throw new InvalidOperationException("The turn of this command has ended. Call RunCommand again to store further events.");
         List<object> rows = [.. events.Cast<object>()];
         rows.ForEach(checks.CheckCommandEvent);
-        state.Add(rows);
+
+        // The core may apply an event again when it is durable, and by then the application may have changed the object.
+        core.AddEvents(rows.ConvertAll(ObjectCopy.Of));
         journal.StoreCommandEvents(rows, row =>
         {
-            state.EventWritten();
-            checks.CommandEventWritten();
-            state.Run(() => stored((TEvent)row));
-            afterCallback(); // not after an exception, because a snapshot could then keep half of a change
+            core.Written(id: null);
+            Run(_ => stored((TEvent)row));
+            afterCallback();
         });
-        checks.FindOverlookedPersist(core.State);
     }
+
+    public Task EraseAsync(object lastEvent) => erasure.RunAsync(next => Persist(lastEvent, _ => next()));
 }

@@ -22,4 +22,15 @@ public interface ICommandTurn
     /// <param name="stored">Runs for each event.</param>
     void PersistAll<TEvent>(IEnumerable<TEvent> events, Action<TEvent> stored)
         where TEvent : notnull;
+
+    /// <summary>
+    /// Erases the actor's history: stores one more event as <see cref="Persist"/> does, takes a snapshot, and then deletes all events up to
+    /// that one and all earlier snapshots. Use it only to erase data, because the deleted rows no longer fence a paused former instance.
+    /// </summary>
+    /// <param name="lastEvent">The event that removes the data from the state. Its bytes may stay, so it must have no such data.</param>
+    /// <returns>
+    /// A task that completes when all of that is deleted. Pass it to <c>PipeTo</c>. If it fails, the event may be stored: erase again.
+    /// Nothing is stored if the actor has no durable snapshot store, or overrides <c>SupportsFormerClass</c> with true.
+    /// </returns>
+    Task EraseAsync(object lastEvent);
 }

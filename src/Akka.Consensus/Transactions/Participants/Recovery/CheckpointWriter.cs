@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Event;
 using Akka.Persistence;
 
@@ -79,7 +80,7 @@ internal sealed class CheckpointWriter
         {
             var captured = _recovery.CreateCheckpoint();
             var kept = _lease?.Pruning.AddTo(captured, _lease.Mark) ?? captured;
-            journal.WhenDurable(() => Save(kept, journal));
+            journal.WhenDurable(() => Save(kept));
         }
         catch (Exception unfit)
         {
@@ -141,19 +142,15 @@ internal sealed class CheckpointWriter
         answered.ForEach(done => done(response));
     }
 
-    private void Save(ParticipantCheckpoint kept, ParticipantJournal journal)
+    private void Save(ParticipantCheckpoint kept)
     {
-        // Akka deletes the snapshot of a number for which a write has failed, so the newest is never written again. If the state has
-        // changed without an event, an empty row provides the next number.
-        var (isTaken, hash) = (_actor.SnapshotSequenceNr == Plan.Durable && Plan.Durable > 0, kept.State?.Content.GetHashCode());
-        if (isTaken && hash != Plan.StateHash)
-        {
-            journal.Store(new ParticipantStarted(), () => Save(kept, journal));
-            return;
-        }
+        _saving = _actor.SnapshotSequenceNr;
 
-        (_saving, Plan.StateHash) = (_actor.SnapshotSequenceNr, hash);
-        if (isTaken)
+        // An event of Akka's Persist may have become durable since the capture. And Akka deletes the snapshot of a number for which a
+        // write has failed, so the newest is never written again.
+        if (_recovery.UnreadData is { } missed)
+            Fail(FailureOf(missed));
+        else if (_saving == Plan.Durable && Plan.Durable > 0)
             Handle(new SaveSnapshotSuccess(Metadata));
         else
             _actor.SaveSnapshot(kept);
@@ -165,8 +162,8 @@ internal sealed class CheckpointWriter
         var isNewestLost = Plan.Durable > 0 && ((response as DeleteSnapshotsSuccess)?.Criteria.MaxSequenceNr >= Plan.Durable
             || (written ?? (response as DeleteSnapshotSuccess)?.Metadata)?.SequenceNr == Plan.Durable);
         var deleted = (response as DeleteMessagesSuccess)?.ToSequenceNr;
-        if (deleted is not null)
-            _reports.ReportDeletion(_recovery.NeedForEvents);
+        if (deleted is not null && (_recovery.NeedForFence ?? _recovery.NeedForEvents) is { } need)
+            _reports.Warn("deletion", $"has deleted events. {need}");
         if (isNewestLost)
             Plan.Durable = 0;
         var isNeeded = isNewestLost || response is SaveSnapshotSuccess || deleted > Plan.Durable;
@@ -176,8 +173,9 @@ internal sealed class CheckpointWriter
         {
             if (repair is SaveSnapshotFailure failure && deleted is not null)
             {
-                _reports.ReportState($"It has deleted its events up to {deleted}, and no snapshot with its votes replaces them. Remove the "
-                    + $"call of DeleteMessages, and restore the events from a backup. {failure.Cause.Message}");
+                _reports.ReportState(_recovery.Restrict(RecoveryResult.Doubtful($"It has deleted its events up to {deleted}, and no "
+                    + "snapshot with its votes replaces them. Remove the call of DeleteMessages, and restore the events from a backup. "
+                    + failure.Cause.Message)));
             }
         });
     }

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Transactions;
 
 /// <summary>Builds the state of a <see cref="TransactionalActor{TState}"/> from its snapshot and its events.</summary>
 internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore<TState> core, EntityCode<TState> code,
-    SnapshotVerifier<TState> verifier, OperationAdapters adapters) : IEntityState
+    SnapshotVerifier<TState> verifier, OperationAdapters adapters, OwnEventChecks<TState> ownEvents) : IEntityState
 {
     /// <summary>The first event for which the application has no code.</summary>
     public Type? IgnoredEvent { get; set; }
@@ -17,9 +17,11 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
 
     public bool SupportsFormerClass => actor.SupportsFormerClass;
 
+    public bool ExpectsFormerClass => actor.ExpectsFormerClass;
+
     public bool IsAudited => verifier.IsAudited;
 
-    public static string DescribeIgnored(Type type) => $"Its recovery ignores events that are not operations, such as {type}. "
+    public static string DescribeIgnored(Type type) => $"Its recovery ignores events that are not operations, such as {type.Name}. "
         + "Override ApplyFormerEvent to apply those of a former actor, and to return the state unchanged for those of Persist.";
 
     public object? Intercept(object message) => verifier.Intercept(message, core.State);
@@ -34,20 +36,31 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
 
     public void Replay(IEvent stored) => core.Recover(stored);
 
-    public void ReplayFormer(object stored) => core.Restore(code.ApplyFormer(core.State, stored));
+    public void ReplayFormer(object stored)
+    {
+        ownEvents.Replayed(stored);
+        core.Restore(code.ApplyFormer(core.State, stored));
+    }
 
-    public RecoveryResult Complete()
+    public (RecoveryResult Reading, string? Damage) Complete()
     {
         code.Replay = null;
         core.Start();
-        var unread = IgnoredEvent is null ? adapters.Problem ?? code.UnknownMember : DescribeIgnored(IgnoredEvent);
-        return unread is null ? verifier.Judge(core.State) : RecoveryResult.PartlyRead(unread);
+        var ignored = IgnoredEvent is null ? adapters.Problem : DescribeIgnored(IgnoredEvent);
+        var unknown = code.UnknownMember ?? verifier.UnknownMember;
+        var reading = ignored is not null ? RecoveryResult.Doubtful(ignored)
+            : unknown is not null ? RecoveryResult.Doubtful(unknown) with { EndsWithRollout = true }
+            : RecoveryResult.Sound;
+        return (reading, reading.MayVote ? verifier.FindDamage(core.State) : null);
     }
 
-    public void RefuseWork(string reason) => core.RefuseWork(reason);
-
-    public ParticipantCheckpoint AddTo(ParticipantCheckpoint votes) =>
-        votes with { State = verifier.Write(core.Latest), IsVerified = true };
+    // The state has the effect of a decided operation, and an erasure must not leave the operation behind.
+    public ParticipantCheckpoint AddTo(ParticipantCheckpoint votes) => votes with
+    {
+        Branches = [.. votes.Branches.Select(b => b.State == BranchState.Done ? b with { Operation = Operation.None } : b)],
+        State = verifier.Write(core.Latest),
+        IsVerified = true,
+    };
 
     private void BeginWith(StateFold<TState> replay)
     {

@@ -25,6 +25,9 @@ internal interface IEntityState : IParticipantState
 
     bool SupportsFormerClass { get; }
 
+    /// <inheritdoc cref="IEntityActor{TState}.ExpectsFormerClass"/>
+    bool ExpectsFormerClass { get; }
+
     /// <summary>Whether an old snapshot has been checked, so that a new one would save the next check.</summary>
     bool IsAudited { get; }
 
@@ -35,9 +38,7 @@ internal interface IEntityState : IParticipantState
 
     void ReplayFormer(object stored);
 
-    /// <summary>Ends the replay, and judges how this release has read what was there.</summary>
-    RecoveryResult Complete();
-
-    /// <inheritdoc cref="EntityCore{TState}.RefuseWork"/>
-    void RefuseWork(string reason);
+    /// <summary>Ends the replay.</summary>
+    /// <returns>How this release has read what was there, and why the snapshot may be wrong; null if it is not.</returns>
+    (RecoveryResult Reading, string? Damage) Complete();
 }

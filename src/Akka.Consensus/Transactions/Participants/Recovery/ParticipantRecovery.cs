@@ -10,7 +10,10 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Recovers a participant's votes and its state, and decides what it may do with them. Nothing else decides that.</summary>
 internal sealed class ParticipantRecovery
 {
-    private const string AcceptKey = "akka.consensus.transactions.accept-missing-events";
+    public const string RollbackRemedy = "Its former class may still run, and would miss that change. Deploy it with SupportsFormerClass "
+        + "returning false, once no node runs the former class.";
+
+    private const string AcceptRemedy = "To accept its state, add its persistence id to akka.consensus.transactions.accept-missing-events.";
 
     private const string DroppedRows = "An event adapter drops the events of transactions. Bind it only to your own types.";
 
@@ -30,6 +33,7 @@ internal sealed class ParticipantRecovery
     private bool _hasFormerHistory;
     private bool _hasAllRows;
     private long _rowsRead;
+    private string? _otherId;
 
     public ParticipantRecovery(IActorContext context, Eventsourced actor, ParticipantRole role, VoteOwners owners,
         ConsensusSettings settings)
@@ -55,18 +59,23 @@ internal sealed class ParticipantRecovery
     /// <summary>Why the application may not delete events that a checkpoint replaces; null if it may.</summary>
     public string? NeedForEvents => _result.Problem ?? SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId);
 
+    /// <summary>Why the application may not delete events at all; null if it may.</summary>
+    public string? NeedForFence => _role.StableName is null || AwaitsRollback ? null
+        : "They keep a paused former instance from voting. Remove the call of DeleteMessages. To save space, set "
+            + "akka.consensus.transactions.prune-events-after. To erase data, call turn.EraseAsync in RunCommand.";
+
     /// <summary>The events up to this number were missing from the application's history, and the state does without them.</summary>
     public long DiscardedUpTo => _result.Problem is null ? _replay.FirstGap?.Last ?? 0 : 0;
 
     /// <summary>Whether the stores have anything that only a participant can read.</summary>
     public bool HasTransactions { get => field || _replay.HasOwnHistory; private set; }
 
-    /// <summary>Whether this instance has stored the events of a command.</summary>
-    public bool HasCommands { get; private set; }
-
     /// <summary>Whether all history is the application's. Its former class may run again, and cannot read a checkpoint.</summary>
     public bool IsConverting =>
         !HasTransactions && Entity?.SupportsFormerClass == true && (_hasFormerHistory || Entity.AppliesFormerEvents);
+
+    /// <summary>Whether the application has said that the former class may run, so that the journal must stay readable for it.</summary>
+    public bool AwaitsRollback => IsConverting && Entity!.ExpectsFormerClass;
 
     /// <summary>Whether fewer events were replayed than the journal has numbers. The cause may be harmless.</summary>
     public bool HasSkippedNumbers => _replay.Count < _actor.LastSequenceNr;
@@ -85,14 +94,19 @@ internal sealed class ParticipantRecovery
     /// <returns>The message for Akka's recovery; null for none.</returns>
     public object? Intercept(object message)
     {
-        if (message is ReplayedMessage)
+        if (message is ReplayedMessage replayed)
+        {
             _rowsRead++;
+            NoteId(replayed.Persistent.PersistenceId, _actor.PersistenceId);
+        }
+
         var audited = Entity is null ? message : Entity.Intercept(message);
         return audited is RecoverySuccess end && !_scan.IsRunning ? CountRows(end) : audited is null ? null : _search.Intercept(audited);
     }
 
     public void Restore(SnapshotOffer offer)
     {
+        NoteId(offer.Metadata.PersistenceId, _actor.SnapshotterId);
         _replay.Restored(offer.Metadata.SequenceNr, isOwn: offer.Snapshot is ParticipantCheckpoint);
         if (offer.Snapshot is ParticipantCheckpoint kept)
         {
@@ -121,15 +135,17 @@ internal sealed class ParticipantRecovery
     }
 
     /// <summary>Call it after the last event.</summary>
-    public RecoveryResult Complete()
+    /// <param name="ofSetup">What is wrong with the participant's journal or place.</param>
+    public RecoveryResult Complete(RecoveryResult ofSetup)
     {
         _replay.Reach(_actor.LastSequenceNr);
         _hasFormerHistory = _actor.LastSequenceNr > 0;
-        var ofWriters = _replay.Duplicate is { } duplicate ? RecoveryResult.Doubtful(duplicate) : RecoveryResult.Sound;
-        var ofAdapters = HasSkippedNumbers && _adapters.DropsOwnRows ? RecoveryResult.PartlyRead(DroppedRows) : RecoveryResult.Sound;
-        _result = ofAdapters.And(JudgeLoss()).And(Entity?.Complete() ?? RecoveryResult.Sound).And(ofWriters).And(JudgeSetup());
-        if (!_result.MayVote)
-            Entity!.RefuseWork("Some of its events are missing, so its state may be wrong. The health check has the remedy.");
+        var (reading, damage) = Entity?.Complete() ?? (RecoveryResult.Sound, null);
+        var ofLoss = JudgeLoss();
+        if (HasSkippedNumbers && _adapters.DropsOwnRows)
+            ofLoss = RecoveryResult.Doubtful(DroppedRows) with { MayServe = ofLoss.MayServe };
+        _result = RecoveryResult.Sound;
+        Restrict(ofSetup.And(JudgeOwner()).And(ofLoss).And(JudgeDamage(damage ?? _replay.Duplicate)).And(reading).And(JudgeStores()));
         if (IsConverting && _rowsRead / LongRecovery >= _settings.ParticipantSnapshotInterval)
         {
             Warn($"{_actor.GetType().Name} reads all its events at each start, until its first transaction. When no former class of this "
@@ -139,10 +155,17 @@ internal sealed class ParticipantRecovery
         return _result;
     }
 
-    public void Stored(bool isOfCommand) => (HasCommands, HasTransactions) = (HasCommands || isOfCommand, HasTransactions || !isOfCommand);
+    /// <summary>The participant is writing a row of its own.</summary>
+    public void Stored() => HasTransactions = true;
 
-    /// <summary>Adds a finding that the participant has made while running.</summary>
-    public void Restrict(RecoveryResult finding) => _result = _result.And(finding);
+    /// <summary>Adds a finding, which the participant may also have made while running.</summary>
+    public RecoveryResult Restrict(RecoveryResult finding)
+    {
+        _result = _result.And(finding);
+        if (!_result.MayVote)
+            _role.RefuseWork(_result);
+        return _result;
+    }
 
     /// <summary>The snapshot from which a later recovery continues.</summary>
     /// <exception cref="InvalidOperationException">The state does not survive serialization.</exception>
@@ -175,6 +198,33 @@ internal sealed class ParticipantRecovery
             failure => failure is null ? end : new ReplayMessagesFailure(failure));
     }
 
+    // A database that ignores case, accents or trailing spaces returns the rows of another id.
+    private void NoteId(string stored, string own) => _otherId ??= stored == own ? null : stored;
+
+    /// <summary>Another name alone is no problem: an actor may have a new address, and a region a new name.</summary>
+    private RecoveryResult JudgeOwner()
+    {
+        var rival = _role.Branches.Select(b => _owners.RivalIn(b.Transaction)).FirstOrDefault(name => name is not null);
+        var isOfSameRegion = _owners.Latest is { } latest && _role.StableName is { } own && latest != own
+            && MovableParticipants.RouteOf(latest) == MovableParticipants.RouteOf(own);
+        var problem = _otherId is not null ? $"It has read the rows of '{_otherId}'. Give the id columns a binary collation."
+            : (rival ?? (isOfSameRegion ? _owners.Latest : null)) is { } owner
+                ? $"Its journal has a vote of {owner}. Give each participant its own persistence id."
+                : null;
+        if (problem is null || IsLossAccepted)
+            return JudgeDamage(problem);
+
+        // Without transactions of its own to finish, it must not even show the other's data.
+        var hasOwnTransactions = _role.Branches.Any(b => b.Transaction.Participants.Contains(b.Name));
+        return RecoveryResult.Doubtful($"{problem} {AcceptRemedy}") with { MayServe = hasOwnTransactions };
+    }
+
+    /// <summary>Any participant but an entity votes on the data of its resource, which has lost nothing.</summary>
+    private RecoveryResult JudgeDamage(string? problem) => problem is null ? RecoveryResult.Sound
+        : Entity is null || IsLossAccepted ? RecoveryResult.Accepted($"{problem} Or compare the state with the other participants, and "
+            + "correct it. The report ends with a recovery from a later snapshot.")
+        : RecoveryResult.Doubtful($"{problem} {AcceptRemedy}");
+
     private RecoveryResult JudgeLoss()
     {
         var laterGap = _replay.LaterGap is var (first, last) ? $"Its journal lacks the events {first} to {last}." : null;
@@ -187,17 +237,10 @@ internal sealed class ParticipantRecovery
             return RecoveryResult.Sound;
         }
 
-        // Any other participant votes on the data of its resource, which has lost nothing.
-        if (Entity is null || IsLossAccepted)
-        {
-            return RecoveryResult.Doubtful($"{loss} Restore the events from a backup, or compare the state with the other participants "
-                + "and correct it. The report ends with a recovery from a later snapshot.");
-        }
-
-        var problem = $"{loss} It accepts no transaction or change. Set SnapshotPluginId to the store that has its latest snapshot "
-            + $"(Akka's default is {SnapshotStores.Local}), or restore that or the events from a backup, and restart it. To continue "
-            + $"without them, add its persistence id to {AcceptKey}.";
-        return _replay.LacksBeginning && !HasTransactions ? RecoveryResult.Unusable(problem) : RecoveryResult.Incomplete(problem);
+        var result = JudgeDamage($"{loss} Restore the events or its snapshot, or correct SnapshotPluginId, and restart it.");
+        return result.MayVote || HasTransactions || !_replay.LacksBeginning
+            ? result
+            : RecoveryResult.Unusable($"{result.Problem} Akka's default snapshot store is {SnapshotStores.Local}.");
     }
 
     /// <summary>
@@ -227,7 +270,7 @@ internal sealed class ParticipantRecovery
             && !_adapters.DropsOwnRows && !(prunes && _replay.Count >= _settings.ParticipantSnapshotInterval);
     }
 
-    private RecoveryResult JudgeSetup()
+    private RecoveryResult JudgeStores()
     {
         // The events of a movable participant keep its former instances from writing. Without a lease, nothing else does.
         var isMovable = _role.StableName is not null;

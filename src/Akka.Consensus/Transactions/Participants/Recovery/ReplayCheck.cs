@@ -6,7 +6,7 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Finds the signs of a damaged journal in one recovery. It must see each event before the role does.</summary>
 internal sealed class ReplayCheck(ParticipantRole role)
 {
-    public const string FencingRemedy = "Use a journal with a unique key on the sequence number, such as Akka.Persistence.Sql.";
+    public const string FencingRemedy = "Use a journal that refuses that, such as Akka.Persistence.Sql.";
 
     private long _reached;
     private bool _hasSnapshot;
@@ -47,7 +47,7 @@ internal sealed class ReplayCheck(ParticipantRole role)
     {
         Reach(sequenceNr - 1);
         if (stored is IEvent && sequenceNr == _reached)
-            Duplicate ??= $"Its journal has two events with the number {sequenceNr}, so two instances have written to it. {FencingRemedy}";
+            Duplicate ??= $"Its journal has two events with the number {sequenceNr}. {FencingRemedy}";
         if (stored is BranchDecided { Decision: Decision.Commit } commit && !isInSnapshot && role.Find(commit.Id) is null)
             LostVote ??= commit.Id;
         _discarded = Math.Max(_discarded, (stored as ParticipantStarted)?.DiscardedUpTo ?? 0);

@@ -30,9 +30,6 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
     /// <summary>The sequence number of the newest snapshot; 0 if there is none.</summary>
     public long Durable { get; set; }
 
-    /// <summary>The hash of the state in the snapshot that was last recovered or written.</summary>
-    public int? StateHash { get; set; }
-
     /// <summary>Null unless only old events may be deleted.</summary>
     public JournalPruning? Pruning { get; init; }
 
@@ -40,7 +37,6 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
     public void Recovered(SnapshotMetadata snapshot, ParticipantCheckpoint? kept = null)
     {
         (Durable, _entries) = (snapshot.SequenceNr, kept is null ? 0 : kept.Ended.Count + kept.Receipts.Count);
-        StateHash = kept?.State?.Content.GetHashCode();
         if (kept is not null)
             Pruning?.Restore(kept);
 

@@ -1,5 +1,4 @@
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Event;
 using Akka.Persistence;
 
@@ -14,7 +13,10 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
 {
     private (SnapshotAudit Events, StateFold<TState> Fold)? _audit;
     private bool _isUnverified;
-    private RecoveryResult _result = RecoveryResult.Sound;
+    private string? _damage;
+
+    /// <summary>Null unless this release has read only a part of the snapshot.</summary>
+    public string? UnknownMember { get; private set; }
 
     /// <inheritdoc cref="IEntityState.IsAudited"/>
     public bool IsAudited { get; private set; }
@@ -56,8 +58,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
     {
         var stored = (TState)wiring.Read(kept.State
             ?? throw new EntityStateException($"The snapshot of {actor.PersistenceId} has no state, so this actor did not write it."));
-        if (wiring.OperationChecks.FindUnknownMember(kept.State, stored!) is { } unknown)
-            _result = RecoveryResult.PartlyRead($"It has read only a part of its snapshot, and keeps that. {unknown}");
+        UnknownMember = wiring.OperationChecks.FindUnknownMember(kept.State, stored!);
         var restored = new StateFold<TState>(stored, isProtected: false);
         if (_audit is not var (events, fold))
             return restored;
@@ -80,26 +81,26 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         }
         else
         {
-            _result = RecoveryResult.Doubtful($"Its snapshot and its events give different states: {member} differs. Unless a change of "
-                + "Apply explains that, stop the actor and delete its snapshots, so that it recovers from its events.");
+            _damage = $"Its snapshot and its events differ in {member}. Unless a change of Apply explains that, stop it and delete its "
+                + "snapshots.";
         }
 
         return restored;
     }
 
-    /// <summary>What may be wrong with the recovered state.</summary>
-    public RecoveryResult Judge(TState recovered)
+    /// <summary>What may be wrong with the recovered state; null if nothing.</summary>
+    public string? FindDamage(TState recovered)
     {
         try
         {
             if (_isUnverified)
                 Write(recovered);
-            return _result;
+            return _damage;
         }
         catch (Exception unfit)
         {
-            return RecoveryResult.Doubtful("Its snapshot may have lost data, and the earlier events cannot be replayed. "
-                + $"Compare its state with a backup. {unfit.Message}");
+            log.Warning("{0} cannot verify its snapshot. {1}", actor.PersistenceId, unfit.Message);
+            return "Its snapshot may have lost data, and the earlier events cannot be replayed. Restore them from a backup.";
         }
     }
 

@@ -17,18 +17,18 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
 
     private long Newest => checkpoints.Plan.Durable;
 
-    /// <param name="snapshot">The application's snapshot, which lacks the votes and ids; and why it must not be stored, or null.</param>
-    public void SaveSnapshot((object Content, string? Problem) snapshot)
+    /// <param name="snapshot">The application's snapshot, which lacks the votes and ids.</param>
+    public void SaveSnapshot(object snapshot)
     {
         var isConverting = Begin();
-        if ((recovery.UnreadData ?? (isConverting ? snapshot.Problem : null)) is { } reason)
+        if (recovery.UnreadData is { } reason)
         {
             Reply(checkpoints.FailureOf(reason));
         }
         else if (isConverting)
         {
             Track(newest: actor.SnapshotSequenceNr);
-            actor.SaveSnapshot(snapshot.Content);
+            actor.SaveSnapshot(snapshot);
         }
         else
         {
@@ -40,9 +40,10 @@ internal sealed class StoreRequests(IActorRef self, Eventsourced actor, Particip
     {
         var isConverting = Begin();
         upTo = upTo == long.MaxValue ? actor.LastSequenceNr : upTo;
-        if (isConverting && upTo <= actor.LastSequenceNr)
+        var need = recovery.NeedForFence ?? (isConverting ? recovery.UnreadData : recovery.NeedForEvents);
+        if (need is null && isConverting && upTo <= actor.LastSequenceNr)
             Track(deleted: upTo);
-        if ((isConverting ? recovery.UnreadData : recovery.NeedForEvents) is { } need)
+        if (need is not null)
             Refuse(need);
         else if (upTo > actor.LastSequenceNr)
             Refuse($"Its last event has the number {actor.LastSequenceNr}, which is less than {upTo}.");
