@@ -156,7 +156,7 @@ public sealed class ReleasedDataSpec : TestBed
         Assert.Equal("a value", (await locks.DescribeAsync($"{place}/one")).Holders[0].Value);
     }
 
-    private static async Task AssertStateAsync(SoleVoter voter, bool hasStateMachines)
+    internal static async Task AssertStateAsync(SoleVoter voter, bool hasStateMachines)
     {
         Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("decided", "second"));
         if (!hasStateMachines)
