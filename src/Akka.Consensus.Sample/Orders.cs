@@ -17,10 +17,11 @@ internal sealed record Deposit(int Coins);
 
 /// <summary>Changes the stock and the wallets in transactions. A request takes effect once for its key, on whichever replica.</summary>
 /// <remarks>
-/// The status of a response, and what happens if the request is repeated with the same key within 10 minutes:
+/// The status of a response, and what happens if the request is repeated with the same key within a day:
 /// <code>
-/// 200  done                                              gets the same answer
-/// 409  too few articles or coins                         gets the same answer
+/// 200  done                                              gets the same answer, or 204
+/// 204  done, but the figures are not available           gets 200 or 204; after 10 minutes the figures may be gone
+/// 409  too few articles or coins                         gets the same answer, after 10 minutes perhaps without details
 /// 400  the request is invalid                            fails again
 /// 422  the customer has used the key with another body   fails again
 /// 500  a participant failed                              is safe
@@ -65,7 +66,7 @@ internal sealed class Orders(ActorSystem system, IRequiredActor<Ledger> ledgers,
                 transaction.EnlistEntity(ledgers.ActorRef, ledger, change);
             return await transaction.ExecuteAsync(_timeout, http.RequestAborted) switch
             {
-                Committed done when done.HasResults() => Results.Ok(answer(done)),
+                Committed done => done.HasResults() ? Results.Ok(answer(done)) : Results.NoContent(),
                 Aborted { Value: Shortage shortage } refused => Results.Problem(refused.Reason, statusCode: Status409Conflict,
                     extensions: [new("item", shortage.Item), new("missing", shortage.Missing)]),
                 Aborted { Kind: AbortKind.Refused } refused => Problem(Status409Conflict, refused.Reason),

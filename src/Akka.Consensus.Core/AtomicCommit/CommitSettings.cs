@@ -64,6 +64,12 @@ internal sealed record CommitSettings
     /// <summary>For how long a participant keeps the receipt of a repeatable request, at least.</summary>
     public TimeSpan IdRetention { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>For how long a participant remembers a request's outcome, at least, unless it has too many.</summary>
+    public TimeSpan OldIdRetention { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>A participant may forget an id without a receipt when this many later ones have lost theirs too.</summary>
+    public int MaxOldIds { get; init; } = 100_000;
+
     /// <summary>With receipts of this size, a participant refuses further repeatable requests.</summary>
     public long MaxReceiptBytes { get; init; } = 64 * 1024 * 1024;
 

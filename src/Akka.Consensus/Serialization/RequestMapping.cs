@@ -8,6 +8,8 @@ namespace Akka.Consensus.Serialization;
 /// <summary>Maps what the attempts of requests add to the messages and events of atomic commit.</summary>
 internal static class RequestMapping
 {
+    private const int WordsPerOldId = 4;
+
     public static Proto.Operation? ToProto(Operation? result) => result is null ? null : TransactionMapping.ToProto(result);
 
     public static Operation? FromProto(Proto.Operation? result) => result is null ? null : TransactionMapping.FromProto(result);
@@ -70,6 +72,26 @@ internal static class RequestMapping
     {
         HasShortLivedResult = receipt.HasShortLivedResult,
     };
+
+    public static Proto.OldIdBlock ToProto(OldId[] ids)
+    {
+        var block = new Proto.OldIdBlock { Words = { Capacity = WordsPerOldId * ids.Length } };
+        foreach (var id in ids)
+        {
+            foreach (var word in (ReadOnlySpan<ulong>)[(ulong)(id.Key >> 64), (ulong)id.Key, id.Digest, (ulong)id.Stamp])
+                block.Words.Add(word);
+        }
+
+        return block;
+    }
+
+    public static OldId[] FromProto(Proto.OldIdBlock block)
+    {
+        var (words, ids) = (block.Words, new OldId[block.Words.Count / WordsPerOldId]);
+        for (int i = 0, at = 0; i < ids.Length; i++, at += WordsPerOldId)
+            ids[i] = new OldId(new UInt128(words[at], words[at + 1]), words[at + 2], (long)words[at + 3]);
+        return ids;
+    }
 
     public static Proto.RequestBarrier ToProto(RequestBarrier barrier) =>
         new() { Key = ToProto(barrier.Key), Token = barrier.Token, AtTicks = barrier.At.Ticks };

@@ -156,6 +156,8 @@ internal static class TransactionEventMapping
             IsVerified = kept.IsVerified,
             Owner = kept.Owner ?? "",
             Receipts = { kept.Receipts.Select(RequestMapping.ToProto) },
+            OldIds = { kept.OldIds.Select(RequestMapping.ToProto) },
+            OldGeneratedIds = { kept.OldGeneratedIds.Select(RequestMapping.ToProto) },
             Barriers = { kept.Barriers.Select(RequestMapping.ToProto) },
             Marks = { kept.Marks.Select(mark => new Proto.PruningMark { SequenceNr = mark.SequenceNr, AtTicks = mark.At.Ticks }) },
             DeletedUpTo = kept.DeletedUpTo,
@@ -173,6 +175,8 @@ internal static class TransactionEventMapping
             ? TransactionMapping.FromProto(state) : null, proto.IsVerified)
         {
             Receipts = proto.Receipts.Select(receipt => RequestMapping.FromProto(receipt)).ToArray(),
+            OldIds = proto.OldIds.Select(RequestMapping.FromProto).ToArray(),
+            OldGeneratedIds = proto.OldGeneratedIds.Select(RequestMapping.FromProto).ToArray(),
             Barriers = proto.Barriers.Select(RequestMapping.FromProto).ToArray(),
             Marks = proto.Marks.Select(mark => new PruningMark(mark.SequenceNr, TimeSpan.FromTicks(mark.AtTicks))).ToArray(),
             DeletedUpTo = proto.DeletedUpTo,

@@ -34,11 +34,14 @@ public sealed class ExpirySpec
         var entity = Commit(NewEntity(), first: 1, count: 5000);
         var reminder = Assert.Single(_effects.Items.Select(e => e.Message).OfType<Reminder>(), r => r.Message is not ForgettingDue);
 
-        var effects = Receive(entity, Later, reminder.Message);
+        Receive(entity, Later, reminder.Message);
+        reminder = Assert.IsType<Reminder>(Assert.Single(_effects.Items).Message);
+        Receive(entity, Later + Settings.OldIdRetention, reminder.Message);
 
+        Assert.Empty(entity.CreateCheckpoint().OldIds);
         Assert.Equal(Settings.MinOutcomes, entity.OutcomeCount);
         Assert.InRange(entity.Receipts.Items.Sum(receipt => receipt.Size), Settings.MinReceiptBytes - 48, Settings.MinReceiptBytes);
-        Assert.Empty(effects);
+        Assert.Empty(_effects.Items);
     }
 
     [Theory]

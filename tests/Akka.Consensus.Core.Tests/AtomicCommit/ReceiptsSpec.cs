@@ -8,6 +8,9 @@ namespace Akka.Consensus.Core.Tests.AtomicCommit;
 public sealed class ReceiptsSpec
 {
     private static readonly CommitSettings Settings = new();
+    private static readonly CommitSettings Small = new() { MinReceiptBytes = 0, MaxOldIds = 200 };
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
     private static readonly RoleAddress Voter = new(Role.Coordinator, "n1");
 
     private long _serial;
@@ -38,6 +41,93 @@ public sealed class ReceiptsSpec
         Assert.Equal(AbortCause.Repeated, Attempt(moved, 0, Settings.IdRetention));
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_busy_participant_should_remember_each_id_for_a_day(bool isEntity, bool isChosen)
+    {
+        var (first, moved) = (new ParticipantRole("p1", Settings, isEntity), new ParticipantRole("p1", Settings, isEntity));
+        var keys = Enumerable.Range(1, 5000).Select(i => unchecked((uint)i * 2_654_435_761)).ToList();
+        foreach (var (index, key) in keys.Index())
+            first.Receipts.Add(ReceiptOf(key) with { At = TimeSpan.FromSeconds(index), IsRepeatable = isChosen });
+        moved.Recover(first.CreateCheckpoint());
+
+        Assert.Equal(AbortCause.None, Attempt(moved, 0, Day));
+        Assert.All(keys, key => Assert.Equal(key, moved.Receipts.Find(key)?.Key));
+        Assert.Equal(AbortCause.Repeated, Attempt(moved, keys[0], Day));
+        Attempt(moved, 1, Day + Hour);
+        Assert.Null(moved.Receipts.Find(keys[0]));
+    }
+
+    [Fact]
+    public void An_id_should_outlast_99_999_later_ones_and_any_number_of_generated_ones()
+    {
+        var receipts = new Receipts(Settings with { MinReceiptBytes = 0 });
+        for (var key = 0u; key < 250_000; key++)
+            receipts.Add(ReceiptOf(key) with { IsRepeatable = key < 100_000 });
+        Assert.True(receipts.HasRoom(Hour));
+        Assert.NotNull(receipts.Find(0));
+
+        for (var key = 250_000u; key < 260_000; key++)
+            receipts.Add(ReceiptOf(key) with { At = Hour });
+        receipts.ExpireExcess(2 * Hour);
+
+        Assert.NotNull(receipts.Find(10_000));
+        Assert.InRange(receipts.Weight, 50_000, 51_000);
+    }
+
+    [Fact]
+    public void An_old_id_should_give_the_caller_its_outcome_without_result_reason_or_value()
+    {
+        var (receipts, result) = (new Receipts(Small), new Operation(1, "", Value.Of("result")));
+        receipts.Add(ReceiptOf(1) with { Result = result, Digest = 7 });
+        receipts.Add(ReceiptOf(2) with { Result = result, Digest = 7, Refusal = "why" });
+        receipts.ExpireExcess(Hour);
+
+        Assert.Empty(Assert.IsType<Step.Committed>(Repeat(1, digest: 7)).Results);
+        Assert.Equal(new Abort(AbortCause.Refused, 0, OldId.Refusal), Assert.IsType<Step.Aborted>(Repeat(2, digest: 7)).Abort);
+        Assert.IsType<Step.Committed>(Assert.IsType<Step.Mismatch>(Repeat(1, digest: 8)).First);
+
+        Step Repeat(uint key, ulong digest) => new Execution(new RequestTag(key, digest, 0, IsRepeatable: true), TimeSpan.MaxValue, Small)
+            .OnReceipts(Hour, [new ReceiptReport(new ClientId("c1"), 1, receipts.Find(key))]);
+    }
+
+    [Fact]
+    public void A_replay_that_meets_an_id_twice_should_remember_the_later_outcome()
+    {
+        var receipts = new Receipts(Small);
+        receipts.Add(ReceiptOf(1) with { Refusal = "why" });
+        receipts.ExpireExcess(Hour);
+        receipts.Add(ReceiptOf(1) with { At = Hour });
+        receipts.ExpireExcess(2 * Hour);
+
+        Assert.Equal(ReceiptOf(1) with { At = Hour, Result = Receipt.DroppedResult }, receipts.Find(1));
+    }
+
+    [Fact]
+    public void A_clock_that_is_set_forward_should_not_age_old_ids()
+    {
+        var entity = NewEntity(Small);
+        Attempt(entity, 1, TimeSpan.Zero);
+        entity.Receipts.ExpireExcess(Hour);
+
+        entity.ObserveWallClock(7 * Day, new Effects());
+
+        Attempt(entity, 2, Day);
+        Assert.Equal(AbortCause.Repeated, Attempt(entity, 1, Day));
+    }
+
+    [Fact]
+    public void A_quiet_entity_should_remember_its_ids_and_results_beyond_a_day()
+    {
+        var (entity, result) = (NewEntity(Settings), new Operation(1, "", Value.Of("result")));
+        for (var day = 0u; day < 100; day++)
+            Attempt(entity, day, day * Day, result: result);
+
+        Assert.Equal(result, entity.Receipts.Find(0)?.Result);
+    }
+
     [Fact]
     public void A_full_memory_should_refuse_only_new_ids_until_old_ones_expire()
     {
@@ -49,6 +139,7 @@ public sealed class ReceiptsSpec
         Assert.Equal(AbortCause.Repeated, Attempt(entity, 0, Settings.IdRetention));
         Assert.Equal(AbortCause.None, Attempt(entity, 4, Settings.IdRetention, isRepeatable: false));
         Assert.Equal(AbortCause.None, Attempt(entity, 3, Settings.IdRetention + TimeSpan.FromTicks(1)));
+        Assert.Equal(AbortCause.Repeated, Attempt(entity, 0, Hour));
     }
 
     [Theory]

@@ -84,8 +84,14 @@ internal enum Excuse
     /// <summary>AC3, AC6: more transactions have begun than outcomes are remembered.</summary>
     OutcomesExceedTheLimit,
 
-    /// <summary>T2, T3: the first call with an id is older than the retention of ids.</summary>
+    /// <summary>T2, T3: an id is older than the retention of old ids, or a participant has had as many later ones as it keeps.</summary>
     RequestIdHasExpired,
+
+    /// <summary>T3: a result or the value of a refusal is missing, and the first call with the id is older than their retention.</summary>
+    RequestResultHasExpired,
+
+    /// <summary>T3: an earlier attempt commits after a call has reported an abort, and the barrier of that call may have expired.</summary>
+    BarrierHasExpired,
 
     /// <summary>T3: the repeat of a commit is refused for overload. Its lookup writes nothing, so a former instance can answer.</summary>
     FormerInstanceMayAnswer,

@@ -82,7 +82,7 @@ internal static class OracleRules
         ["silence"] = "while a participant is unresponsive, the messages do not grow with the waiting transactions, and no attempt begins",
         ["read-only"] = "a participant that only reads has nothing to carry out",
         ["T1"] = "the history is strictly serializable, and each commit is atomic, also after its id has expired",
-        ["T2"] = "within the retention, a participant commits or refuses an id once",
+        ["T2"] = "a participant commits or refuses an id once, until the id is too old or too many later ones have followed it",
         ["T3"] = "a call returns the true outcome, and a repeat the first one with its results; no call returns a conflict, or gives "
             + "up early",
         ["T4"] = "no transaction passes an older one that waits for a conflicting key",

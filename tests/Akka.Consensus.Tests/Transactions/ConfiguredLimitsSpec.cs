@@ -25,14 +25,14 @@ public sealed class ConfiguredLimitsSpec
     }
 
     [Fact]
-    public async Task An_id_should_make_room_after_its_retention()
+    public async Task An_id_should_make_room_after_its_retention_and_still_be_recognized()
     {
         await using var cluster = await StartAsync("max-id-memory = 1KiB, id-retention = 100ms");
 
         await FillIdMemoryAsync();
 
         await UntilAsync(async () => await Begin("later").ExecuteAsync(Patience) is Committed);
-        Assert.Null(await Begin("0").FindOutcomeAsync(Patience));
+        Assert.False(Assert.IsType<Committed>(await Begin("0").ExecuteAsync(Patience)).HasResults());
     }
 
     [Fact]

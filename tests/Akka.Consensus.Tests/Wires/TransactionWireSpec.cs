@@ -153,6 +153,11 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         {
             Receipts = [Receipt with { HasShortLivedResult = true }, Receipt with { Result = Receipt.DroppedResult }],
         },
+        new ParticipantCheckpoint([], [], [], [])
+        {
+            OldIds = [[new OldId(new UInt128(1, ulong.MaxValue), ulong.MaxValue, 7), OldId.Of(Receipt)], [new OldId(2, 3, 4)]],
+            OldGeneratedIds = [[new OldId(5, 6, 8)]],
+        },
         new VotesEnded("name", Serial, Decision.Abort, "why"),
         new VotesEnded("name", Serial, Decision.Commit, null),
         new VotesEnded("name", Serial, null, null),

@@ -113,7 +113,9 @@ public interface IAtomicTransaction
     /// <summary>
     /// Applies all operations or none, and returns the participants' results. Waits for conflicting transactions, and retries when a node
     /// fails. With a <see cref="TransactionOptions.Id"/>, any member may repeat the call: once it is committed or refused, a repeat changes
-    /// nothing and returns that outcome, for at least <c>akka.consensus.transactions.id-retention</c> (ten minutes by default).
+    /// nothing and returns that outcome. That holds for a day, or until every participant has had 100,000 later ids, and always for
+    /// <c>akka.consensus.transactions.id-retention</c> (ten minutes by default). After that setting's time, a repeat may lack the results
+    /// of a commit, and the reason and value of a refusal.
     /// </summary>
     /// <param name="timeout">How long to try; infinite for no limit. Zero is not allowed. The answer may take a few seconds longer.</param>
     /// <param name="cancellationToken">Stops waiting. The transaction may still be committed: repeat it to learn its outcome.</param>

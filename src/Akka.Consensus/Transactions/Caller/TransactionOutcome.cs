@@ -24,7 +24,7 @@ public sealed record Committed : TransactionOutcome
 
     /// <summary>
     /// Whether the results of all participants are known. After a repeat or a failover they are fetched from the participants, and one of
-    /// those may be down, or may have forgotten the id.
+    /// those may be down. A repeat after <c>id-retention</c> (ten minutes by default) may never get them.
     /// </summary>
     public bool HasResults() => Results?.AreComplete == true;
 
@@ -62,6 +62,7 @@ public sealed record Aborted(string Reason) : TransactionOutcome
     public int? ParticipantIndex { get; init; }
 
     /// <summary>That participant's <see cref="ParticipantRefusal.Value"/>; null for none, or if this process cannot read it.</summary>
+    /// <remarks>A repeat after <c>id-retention</c> (ten minutes by default) may get neither the value nor the first reason.</remarks>
     public object? Value { get; init; }
 
     /// <summary>Aborts are equal if their reasons are.</summary>

@@ -80,6 +80,11 @@ internal sealed class ExpiryOracles(Shop shop) : Observer
             var bytes = kept.Receipts.Sum(receipt => receipt.Size);
             if (DoIdsExpire && (bytes > 2 * Settings.MinReceiptBytes || kept.Barriers.Count > 0))
                 yield return $"{entity.Name} keeps {bytes} bytes of receipts, and {kept.Barriers.Count} barriers";
+
+            // Each of the two kinds may exceed the limit by a part of a block.
+            var oldIds = kept.OldIds.Concat(kept.OldGeneratedIds).Sum(block => block.Length);
+            if (DoIdsExpire && oldIds > (Settings.OldIdRetention < new CommitSettings().OldIdRetention ? 0 : Settings.MaxOldIds + 2))
+                yield return $"{entity.Name} keeps {oldIds} old ids";
         }
     }
 

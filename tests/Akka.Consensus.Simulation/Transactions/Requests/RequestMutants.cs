@@ -27,8 +27,14 @@ internal static class RequestMutants
         New("a checkpoint loses the ids of undecided attempts", RequestOracles.Once, (name, settings, isEntity) =>
             new Checkpointing(name, settings, isEntity,
                 kept => kept with { Branches = [.. kept.Branches.Select(branch => branch with { Request = null })] })),
-        New("ids expire by count", RequestOracles.Once, (name, settings, isEntity) =>
+        New("a checkpoint loses the old ids", RequestOracles.Once, (name, settings, isEntity) =>
+            new Checkpointing(name, settings, isEntity, kept => kept with { OldIds = [] })),
+        New("results expire by count", RequestOracles.TrueOutcome, (name, settings, isEntity) =>
             new ParticipantRole(name, settings, isEntity) { Receipts = new FewReceipts(settings) }),
+        New("ids expire with their results", RequestOracles.Once, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings with { OldIdRetention = settings.IdRetention }, isEntity)),
+        New("too few old ids are kept", RequestOracles.Once, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings with { MaxOldIds = settings.MaxOldIds / 4 }, isEntity)),
         New("attempts of one id run together", RequestOracles.Once, (name, settings, isEntity) =>
             new ParticipantRole(name, settings, isEntity) { Attempts = new Unaware() }),
         New("a lookup overlooks an attempt in doubt", RequestOracles.TrueOutcome, (name, settings, isEntity) =>

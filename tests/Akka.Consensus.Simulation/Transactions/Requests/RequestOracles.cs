@@ -18,6 +18,7 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
     private readonly Dictionary<UInt128, List<Call>> _byKey = [];
     private readonly Dictionary<(RoleHost, TransactionId), UInt128> _keys = [];
     private readonly Dictionary<(RoleHost, UInt128), TransactionId> _outcomes = [];
+    private readonly List<(RoleHost Role, UInt128 Key, TimeSpan At)> _settled = [];
     private readonly HashSet<Call> _afterCommit = [];
     private readonly Dictionary<Call, Transaction[]> _earlierAttempts = [];
     private readonly Dictionary<TransactionId, Call> _denied = [];
@@ -25,6 +26,8 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
     public List<Call> Calls { get; } = [];
 
     private World World => bank.World;
+
+    private CommitSettings Settings => bank.Plan.Settings;
 
     /// <summary>The value of each refusal by a participant.</summary>
     public static Operation RefusalBy(string participant) => new(1, participant, Value.Of("refused"));
@@ -48,7 +51,7 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
         World.Trace.Note("caller", told);
         if (call.Kind == CallKind.Commit)
             return;
-        if ((FindError(call) ?? (FindAmnesia(call) is { } amnesia && !HasExpired(call.Request.Key) ? amnesia : null)) is { } error)
+        if ((FindError(call) ?? (FindAmnesia(call) is { } amnesia && !HasExpired(call) ? amnesia : null)) is { } error)
             World.Violate(TrueOutcome, $"{told}, but {error}");
         foreach (var attempt in _earlierAttempts[call].Where(_ => DeniesEarlierAttempts(call)))
             _denied[attempt.Id] = call;
@@ -75,14 +78,14 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
     public override void BecameDurable(RoleHost role, IEvent change)
     {
         if (change is BranchDecided { Decision: Decision.Commit } commit && _denied.TryGetValue(commit.Id, out var denier)
-            && !HasExpired(denier.Request.Key))
+            && !World.IsExcused(Excuse.BarrierHasExpired, HasPassed(denier.Start, Settings.IdRetention)) && !HasExpired(denier))
             World.Violate(TrueOutcome, $"{denier} has reported an abort, but the earlier {commit.Id} commits");
         if (change is Prepared { Request: { } request } prepared)
             _keys[(role, prepared.Transaction.Id)] = request.Key;
         else if (change is BranchDecided { Decision: Decision.Commit } decided && _keys.TryGetValue((role, decided.Id), out var key))
-            Settle(role, key, decided.Id);
+            Settle(role, key, decided.Id, decided.At);
         else if (change is Refused { Receipt: { } receipt } refused)
-            Settle(role, receipt.Key, refused.Id);
+            Settle(role, receipt.Key, refused.Id, receipt.At);
     }
 
     /// <summary>Each attempt counts as a transaction, so the check also holds for an id that has expired and commits again.</summary>
@@ -107,10 +110,11 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
         return attempts.Concat(reads ?? []);
     }
 
-    private void Settle(RoleHost role, UInt128 key, TransactionId attempt)
+    private void Settle(RoleHost role, UInt128 key, TransactionId attempt, TimeSpan at)
     {
-        if (!_outcomes.TryAdd((role, key), attempt) && !(_byKey[key][0].Request.IsRepeatable && HasExpired(key)))
+        if (!_outcomes.TryAdd((role, key), attempt) && !(_byKey[key][0].Request.IsRepeatable && HasExpired(key, IsDisplaced(role, key))))
             World.Violate(Once, $"{role.Name} commits or refuses both {_outcomes[(role, key)]} and {attempt}");
+        _settled.Add((role, key, at));
     }
 
     private string? FindError(Call call) => call.Outcome switch
@@ -121,7 +125,8 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
         Step.Aborted or Step.Mismatch or Step.InDoubt { OwnAbort: not null } when call.Attempts.Exists(IsCommitted) => "it has committed",
         Step.Aborted { Abort.Cause: AbortCause.None or AbortCause.Conflict or AbortCause.Repeated } => "no caller must see that cause",
         Step.Aborted { Abort: { Cause: AbortCause.Refused or AbortCause.Precondition } refusal }
-            when refusal.Value?.Manifest != call.Request.Parts[refusal.Participant!.Value].Participant => "its value is not the refusal's",
+            when refusal.Value?.Manifest != call.Request.Parts[refusal.Participant!.Value].Participant
+                && !(refusal is { Value: null, Reason: OldId.Refusal } && HasLostResults(call)) => "its value is not the refusal's",
         Step.Aborted { Abort.Cause: AbortCause.Timeout } when !HasPassed(call.Start, call.Timeout) => "it has time left",
         Step.Mismatch when _byKey[call.Request.Key].TrueForAll(other => other.Request == call.Request) => "the id was not reused",
         Step.Mismatch { First: Step.Committed } when !_byKey[call.Request.Key].Exists(other => other.Attempts.Exists(IsCommitted)) =>
@@ -133,7 +138,8 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
 
     private string? FindAmnesia(Call call) => call.Outcome switch
     {
-        Step.Committed commit when call.IsUnlimited && commit.Results.Count < call.Request.Parts.Count => "a result is missing",
+        Step.Committed commit when call.IsUnlimited && commit.Results.Count < call.Request.Parts.Count && !HasLostResults(call) =>
+            "a result is missing",
         Step.Committed when CallsOf(call.Request).Any(IsRefused) => "another call was refused",
         _ when DeniesEarlierAttempts(call) && _earlierAttempts[call].Any(IsCommitted) => "an earlier attempt has committed",
         Step.Aborted when _afterCommit.Contains(call) && !World.IsExcused(Excuse.FormerInstanceMayAnswer, hasMoves) =>
@@ -156,8 +162,28 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
     private IEnumerable<string> CommitsOf(Request request) =>
         CallsOf(request).SelectMany(call => call.Attempts).Where(IsCommitted).Select(attempt => attempt.Id.Value);
 
-    private bool HasExpired(UInt128 key) =>
-        World.IsExcused(Excuse.RequestIdHasExpired, HasPassed(_byKey[key][0].Start, bank.Plan.Settings.IdRetention));
+    private bool HasLostResults(Call call) =>
+        World.IsExcused(Excuse.RequestResultHasExpired, HasPassed(_byKey[call.Request.Key][0].Start, Settings.IdRetention));
+
+    /// <summary>One participant that has forgotten the id can cause an abort. To find nothing, all must have forgotten it.</summary>
+    private bool HasExpired(Call call)
+    {
+        var displaced = _settled.Where(each => each.Key == call.Request.Key).Select(each => each.Role).Distinct()
+            .Where(role => call.Request.Parts.Any(part => part.Participant == role.Address.Name))
+            .Select(role => IsDisplaced(role, call.Request.Key)).ToList();
+        return HasExpired(call.Request.Key, displaced.Contains(true) && !(call.Outcome is Step.NotFound && displaced.Contains(false)));
+    }
+
+    private bool HasExpired(UInt128 key, bool isDisplaced) => World.IsExcused(Excuse.RequestIdHasExpired,
+        HasPassed(_byKey[key][0].Start, Settings.IdRetention)
+            && (isDisplaced || HasPassed(_byKey[key][0].Start, Settings.OldIdRetention)));
+
+    private bool IsDisplaced(RoleHost role, UInt128 key) =>
+        CountLater(_settled.FindIndex(each => each.Role == role && each.Key == key)) >= Settings.MaxOldIds;
+
+    /// <summary>After a move to a node with another clock, the order in time differs from that in the journal. Either counts.</summary>
+    private int CountLater(int index) => _settled.Where((other, position) => other.Role == _settled[index].Role && position != index
+        && (position > index || other.At >= _settled[index].At) && _byKey[other.Key][0].Request.IsRepeatable).Count();
 
     /// <summary>Whether the time has passed on the fastest clock.</summary>
     private bool HasPassed(long since, TimeSpan time) =>

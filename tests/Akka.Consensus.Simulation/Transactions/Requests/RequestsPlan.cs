@@ -67,12 +67,19 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             HasMoves = random.Percent(50),
             Cancellations = random.Pick([0, 10, 30]),
         };
-        return plan with
+        plan = plan with
         {
             Commit = random.Percent(40) ? commit.WithExpiry(random) : commit,
             CommandPause = random.Pick([0, 0, 100 * Ms, 400 * Ms, 2000 * Ms]),
             CommandTimeout = random.Pick([TimeSpan.FromMilliseconds(300), commit.Settings.CommandTimeout, TimeSpan.MaxValue]),
         };
+        var settings = plan.Commit.Settings;
+        settings = settings with
+        {
+            OldIdRetention = random.Pick([TimeSpan.FromSeconds(5), settings.OldIdRetention]),
+            MaxOldIds = random.Pick([4, 16, settings.MaxOldIds, settings.MaxOldIds]),
+        };
+        return plan with { Commit = plan.Commit with { Settings = settings } };
     }
 
     public IEnumerable<string> Describe() =>
@@ -85,6 +92,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
         CommandPause == 0 ? "no commands" : $"a command within each {CommandPause / Ms} ms, which may wait for {CommandTimeout}",
         $"{Commit.Settings.MaxWaitingCalls} may wait; ids stay for {Commit.Settings.IdRetention} "
             + $"in {Commit.Settings.MaxReceiptBytes} bytes; {Commit.Settings.MaxOutcomes} outcomes are remembered",
+        $"then {Commit.Settings.MaxOldIds} ids stay without results, until they are {Commit.Settings.OldIdRetention} old",
         Commit.DescribeExpiry(),
     ];
 

@@ -21,7 +21,8 @@ internal sealed record Receipt(UInt128 Key, ulong Digest, bool IsRepeatable, Tim
 
 /// <summary>
 /// The receipts of one participant. That of a repeatable request stays for the whole retention, however many follow it. That of a
-/// request with a generated id is dropped earlier if the memory is full, so that such requests are never refused. Not thread-safe.
+/// request with a generated id is dropped earlier if the memory is full, so that such requests are never refused. A dropped receipt leaves
+/// its outcome in <see cref="OldIds"/>, which refuse nothing when they are full. Not thread-safe.
 /// </summary>
 internal class Receipts(CommitSettings settings)
 {
@@ -32,6 +33,8 @@ internal class Receipts(CommitSettings settings)
     private readonly Pool _repeatable = new();
     private readonly Pool _others = new();
     private readonly Pool _shortLived = new();
+    private readonly OldIds _oldRepeatable = new(settings);
+    private readonly OldIds _oldOthers = new(settings);
 
     // Ordered by time, so that a receipt from a clock that was far ahead does not keep all later ones.
     private sealed class Pool : PriorityQueue<Receipt, TimeSpan>
@@ -41,8 +44,13 @@ internal class Receipts(CommitSettings settings)
 
     public int Count => _byKey.Count;
 
+    /// <summary>The size in a snapshot, in receipts; 0 only if no id is remembered.</summary>
+    public int Weight => WeightOf(Count, OldCount);
+
     /// <summary>Whether <see cref="ExpireExcess"/> will have something to drop.</summary>
-    public bool HasExcess => Math.Max(_repeatable.Bytes, _others.Bytes + _shortLived.Bytes) > MinBytes;
+    public bool HasExcess => OldCount > 0 || Math.Max(_repeatable.Bytes, _others.Bytes + _shortLived.Bytes) > MinBytes;
+
+    private int OldCount => _oldRepeatable.Count + _oldOthers.Count;
 
     private Pool[] Pools => [_repeatable, _others, _shortLived];
 
@@ -50,7 +58,12 @@ internal class Receipts(CommitSettings settings)
 
     public IEnumerable<Receipt> Items => Pools.SelectMany(pool => pool.UnorderedItems).Select(item => item.Element).Where(IsCurrent);
 
-    public Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key);
+    /// <inheritdoc cref="Weight"/>
+    public static int WeightOf(ParticipantCheckpoint kept) =>
+        WeightOf(kept.Receipts.Count, kept.OldIds.Concat(kept.OldGeneratedIds).Sum(block => block.Length));
+
+    public Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key)
+        ?? _oldRepeatable.Find(key)?.ToReceipt(isRepeatable: true) ?? _oldOthers.Find(key)?.ToReceipt(isRepeatable: false);
 
     /// <summary>Whether a further repeatable request may begin.</summary>
     public bool HasRoom(TimeSpan wallClock)
@@ -65,9 +78,16 @@ internal class Receipts(CommitSettings settings)
         Expire(receipt.At);
     }
 
+    public ParticipantCheckpoint AddTo(ParticipantCheckpoint kept) =>
+        kept with { Receipts = Items.ToArray(), OldIds = _oldRepeatable.Blocks, OldGeneratedIds = _oldOthers.Blocks };
+
     /// <summary>Replaces all receipts by those of a checkpoint.</summary>
-    public void Restore(IEnumerable<Receipt> kept)
+    /// <param name="kept">The checkpoint.</param>
+    /// <param name="clockStep">By how much the wall clock was set forward since.</param>
+    public void Restore(ParticipantCheckpoint kept, TimeSpan clockStep = default)
     {
+        _oldRepeatable.Restore(kept.OldIds, clockStep);
+        _oldOthers.Restore(kept.OldGeneratedIds, clockStep);
         _byKey.Clear();
         foreach (var pool in Pools)
         {
@@ -75,8 +95,8 @@ internal class Receipts(CommitSettings settings)
             pool.Bytes = 0;
         }
 
-        foreach (var receipt in kept)
-            Restore(receipt);
+        foreach (var receipt in kept.Receipts)
+            Restore(receipt with { At = receipt.At + clockStep });
     }
 
     /// <summary>Drops expired receipts although none is added. The latest stay, also those of generated ids.</summary>
@@ -85,6 +105,7 @@ internal class Receipts(CommitSettings settings)
         DropExpired(_repeatable, wallClock);
         DropShortLivedResults(wallClock);
         DropExpired(_others, wallClock);
+        ExpireOldIds(wallClock);
     }
 
     public void TrimExcess()
@@ -94,6 +115,9 @@ internal class Receipts(CommitSettings settings)
     }
 
     protected virtual bool HasExpired(Receipt receipt, TimeSpan wallClock) => wallClock - receipt.At > settings.IdRetention;
+
+    // An old id takes about half the bytes of a receipt.
+    private static int WeightOf(int receipts, int oldIds) => receipts + ((oldIds + 1) / 2);
 
     private void Restore(Receipt receipt)
     {
@@ -109,7 +133,15 @@ internal class Receipts(CommitSettings settings)
         DropShortLivedResults(wallClock);
         var room = Math.Max(MinUnrepeatableBytes, settings.MaxReceiptBytes - _repeatable.Bytes);
         while (IsOver(_others, room, wallClock))
-            DropOldest(_others);
+            RetireOldest(_others);
+        ExpireOldIds(wallClock);
+    }
+
+    /// <summary>Generated ids get only the room that the others leave, so that many reads cannot displace the id of a payment.</summary>
+    private void ExpireOldIds(TimeSpan wallClock)
+    {
+        _oldRepeatable.Expire(wallClock, settings.MaxOldIds);
+        _oldOthers.Expire(wallClock, settings.MaxOldIds - _oldRepeatable.Count);
     }
 
     /// <summary>The ids stay, because other participants may have written, and this one could otherwise deny their commit.</summary>
@@ -128,7 +160,13 @@ internal class Receipts(CommitSettings settings)
     private void DropExpired(Pool pool, TimeSpan wallClock)
     {
         while (pool.Bytes > MinBytes && HasExpired(pool.Peek(), wallClock))
-            DropOldest(pool);
+            RetireOldest(pool);
+    }
+
+    private void RetireOldest(Pool pool)
+    {
+        if (DropOldest(pool) is { } receipt)
+            (receipt.IsRepeatable ? _oldRepeatable : _oldOthers).Add(OldId.Of(receipt));
     }
 
     /// <returns>Null if a later receipt had replaced it.</returns>

@@ -49,7 +49,7 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
         if (step.Duration() < MinClockStep)
             return;
         WallClockOffset = offset;
-        if (step > TimeSpan.Zero && (Receipts.Count > 0 || !_barriers.IsEmpty))
+        if (step > TimeSpan.Zero && (Receipts.Weight > 0 || !_barriers.IsEmpty))
             role.Fence(new ParticipantStarted { ClockStep = step }, effects);
     }
 
@@ -57,7 +57,7 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
     {
         if (fence.ClockStep > TimeSpan.Zero)
         {
-            Receipts.Restore([.. Receipts.Items.Select(receipt => receipt with { At = receipt.At + fence.ClockStep })]);
+            Receipts.Restore(Receipts.AddTo(new ParticipantCheckpoint([], [], [], [])), fence.ClockStep);
             _barriers.Restore([.. _barriers.Items.Select(barrier => barrier with { At = barrier.At + fence.ClockStep })]);
         }
 
@@ -76,12 +76,11 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
         _barriers.TrimExcess();
     }
 
-    public ParticipantCheckpoint AddTo(ParticipantCheckpoint kept) =>
-        kept with { Receipts = Receipts.Items.ToArray(), Barriers = _barriers.Items };
+    public ParticipantCheckpoint AddTo(ParticipantCheckpoint kept) => Receipts.AddTo(kept) with { Barriers = _barriers.Items };
 
     public void Restore(ParticipantCheckpoint kept)
     {
-        Receipts.Restore(kept.Receipts);
+        Receipts.Restore(kept);
         _barriers.Restore(kept.Barriers);
     }
 

@@ -73,7 +73,7 @@ internal sealed class CheckpointWriter
             return;
         }
 
-        if (!Plan.TryBegin(role.Receipts.Count, role.OutcomeCount, isRequested: _requests.Count > 0))
+        if (!Plan.TryBegin(role.Receipts.Weight, role.OutcomeCount, isRequested: _requests.Count > 0))
             return;
         (_served, _requests) = (_requests, []);
         try

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 using Akka.Persistence;
 
@@ -36,7 +37,7 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
     /// <summary>A snapshot was recovered.</summary>
     public void Recovered(SnapshotMetadata snapshot, ParticipantCheckpoint? kept = null)
     {
-        (Durable, _entries) = (snapshot.SequenceNr, kept is null ? 0 : kept.Ended.Count + kept.Receipts.Count);
+        (Durable, _entries) = (snapshot.SequenceNr, kept is null ? 0 : kept.Ended.Count + Receipts.WeightOf(kept));
         if (kept is not null)
             Pruning?.Restore(kept);
 
