@@ -4,7 +4,8 @@ using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus;
 
-/// <summary>Asks a <see cref="LocksParticipant"/> to hold all of these locks until the end of the transaction.</summary>
+/// <summary>An operation that names locks. Journals may contain it, but no participant of this library carries it out.</summary>
+/// <remarks>To hold locks during a transaction, acquire them before <see cref="IAtomicTransaction.ExecuteAsync"/>.</remarks>
 public sealed record HoldLocks
 {
     /// <summary>Creates the request.</summary>

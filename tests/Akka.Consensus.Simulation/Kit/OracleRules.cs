@@ -89,7 +89,6 @@ internal static class OracleRules
         ["T8"] = "an entity never votes yes on a transaction that it has ended or called unknown, even after a replay without expiry",
 
         // Together
-        ["locked"] = "a participant that holds locks votes yes only when it has them, and releases none before it knows the decision",
         ["apart"] = "a request to one group is never chosen in another",
 
         // Members

@@ -1,4 +1,3 @@
-using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Simulation.Together;
@@ -14,7 +13,4 @@ internal sealed record TogetherCores
     /// Whether a group's messages reach only its own roles. If not, one proposer of the first group gets those of the second.
     /// </summary>
     public bool KeepsGroupsApart { get; init; } = true;
-
-    /// <summary>Creates the core for each incarnation of a participant that holds locks.</summary>
-    public Func<TransactionLocks> NewLocks { get; init; } = () => new TransactionLocks();
 }

@@ -1,5 +1,4 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Log;
@@ -16,21 +15,4 @@ internal sealed class OthersVoteAfterAmnesia : LogCores
     {
         protected override bool MayOthersVote => true;
     }
-}
-
-/// <summary>Releases the locks when it has voted.</summary>
-internal sealed class ReleasedWithTheVote : TransactionLocks
-{
-    public override void Acquired(TransactionId id, bool areHeld, Effects effects)
-    {
-        base.Acquired(id, areHeld, effects);
-        if (areHeld)
-            effects.Tell(new LocksDue(id, LocksTask.Release));
-    }
-}
-
-/// <summary>Keeps locks that are granted after the transaction has been aborted.</summary>
-internal sealed class KeptAfterTheAbort : TransactionLocks
-{
-    protected override bool IsWanted(TransactionId id) => true;
 }

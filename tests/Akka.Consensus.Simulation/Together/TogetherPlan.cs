@@ -25,9 +25,6 @@ internal sealed record TogetherPlan
 
     public required TransactionsPlan Transactions { get; init; }
 
-    /// <summary>How many participants hold locks for transactions.</summary>
-    public required int LockingParticipants { get; init; }
-
     public FaultPlan Faults => Log.Faults;
 
     /// <summary>
@@ -68,7 +65,6 @@ internal sealed record TogetherPlan
             Second = random.Percent(50) ? log with { Clients = 1 } : null,
             Registers = DrawRegisters(random, log),
             Transactions = DrawTransactions(random, log, losesJournals) with { Reuses = reuses },
-            LockingParticipants = (int)random.Between(1, 2),
         };
     }
 
@@ -77,7 +73,7 @@ internal sealed record TogetherPlan
     [
         .. Log.Describe(),
         .. Registers.Describe().Concat(Transactions.Describe()).Except(Faults.Describe()),
-        $"{(Second is null ? "one log" : "two logs")}; {LockingParticipants} participants hold locks",
+        Second is null ? "one log" : "two logs",
     ];
 
     private static RegistersPlan DrawRegisters(Prng random, LogPlan log) => new()

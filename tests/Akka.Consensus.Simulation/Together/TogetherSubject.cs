@@ -13,15 +13,11 @@ internal sealed class TogetherSubject : Subject
 
     public override bool HasSize => true;
 
-    public override IReadOnlyList<string> Oracles { get; } =
-        ["amnesia", LocksAreHeld.Rule, GroupsKeepApart.Rule, Liveness.Rule(LockingParticipants.Released)];
+    public override IReadOnlyList<string> Oracles { get; } = ["amnesia", GroupsKeepApart.Rule];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("others vote on a node whose log may not", new TogetherCores { Log = new OthersVoteAfterAmnesia() }, 200, "amnesia"),
-        New("locks released with the vote", new TogetherCores { NewLocks = () => new ReleasedWithTheVote() }, 50, LocksAreHeld.Rule),
-        New("locks kept that come after the abort", new TogetherCores { NewLocks = () => new KeptAfterTheAbort() }, 200,
-            Liveness.Rule(LockingParticipants.Released)),
         New("what is for one group taken by another", new TogetherCores { KeepsGroupsApart = false }, 50, GroupsKeepApart.Rule),
     ];
 

@@ -36,9 +36,6 @@ internal sealed class Transfers(Bank bank)
     /// <summary>The random numbers for the workload.</summary>
     public Prng Random { get; } = new(~bank.World.RandomSeed, RandomStream.Applications);
 
-    /// <summary>Returns additional participants for the next transfer, with their operations.</summary>
-    public Func<IReadOnlyList<(string Participant, Operation Operation)>> Others { get; init; } = () => [];
-
     private World World => bank.World;
 
     /// <summary>Starts the clients.</summary>
@@ -77,9 +74,7 @@ internal sealed class Transfers(Bank bank)
         var transaction = NewTransaction();
         var refuser = Random.Percent(_plan.Refusals) ? Random.Pick(transaction.Participants) : null;
         var moves = Amounts(transaction).Zip(transaction.Participants, (a, p) => Ledger.Move(a, p == refuser ? 70 : 0));
-        var others = Others();
-        bank.Run(client, transaction with { Participants = [.. transaction.Participants, .. others.Select(o => o.Participant)] },
-            [.. moves, .. others.Select(o => o.Operation)], _plan.Timeout,
+        bank.Run(client, transaction, [.. moves], _plan.Timeout,
             transaction =>
             {
                 _begun.Add(transaction);

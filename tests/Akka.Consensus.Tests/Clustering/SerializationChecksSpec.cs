@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
-using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Replication;
@@ -50,7 +50,7 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         await system.ActorOf(FencedReceiver.Props(Props.Create<Runner>())).Ask<IActorRef>(new Fenced(held.Token, "text"), Patience);
 
         var transaction = AtomicCommit.Get(system).Begin();
-        transaction.Enlist(system.ActorOf(LocksParticipant.Props("locks")), new HoldLocks([new LockDemand("b")]));
+        transaction.Enlist(system.ActorOf(ParticipantActor.Supervised(Props.Create<Agreeing>())), "work");
         Assert.IsType<Committed>(await transaction.ExecuteAsync(Patience));
         Assert.NotEmpty(await new ConsensusCommands(locks).RunAsync("transactions"));
 
@@ -73,6 +73,18 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         akka.consensus.client.request-timeout = 1m
         {{string.Join('\n', Maps.Select(name => $"akka.consensus.maps.{name}.strategy = {name}"))}}
         """, options: new() { NodeId = id, Members = voters, DataDirectory = NodeNamed(id).DataDirectory });
+
+    private sealed class Agreeing : ParticipantActor
+    {
+        public override string PersistenceId => "agreeing";
+
+        protected override void Prepare(TransactionId id, object operation) =>
+            InBackground(() => Task.FromResult(Vote.Yes), vote => CastVote(id, vote));
+
+        protected override void Finish(TransactionId id, object operation, Decision decision) => Finished(id);
+
+        protected override void OnMessage(object message) => Unhandled(message);
+    }
 
     /// <summary>Lets those of Akka's own types pass that fail its checks.</summary>
     private sealed class References(ExtendedActorSystem system) : Akka.Serialization.Serializer(system)

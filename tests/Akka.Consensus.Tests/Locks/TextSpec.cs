@@ -84,6 +84,16 @@ public sealed class TextSpec : IDisposable
         Assert.Throws<ArgumentException>(() => HoldLocks.Of("x", Half));
     }
 
+    [Fact]
+    public void Locks_that_cannot_be_held_together_should_be_refused()
+    {
+        Assert.Contains("1 to 64 locks", RefusalOf(), StringComparison.Ordinal);
+        Assert.Contains("1 to 64 locks", RefusalOf([.. Enumerable.Range(1, 65).Select(i => $"{i}")]), StringComparison.Ordinal);
+        Assert.Contains("only once", RefusalOf("a", "a"), StringComparison.Ordinal);
+
+        static string RefusalOf(params string[] names) => Assert.Throws<ArgumentException>(() => HoldLocks.Of(names)).Message;
+    }
+
     [Fact(DisplayName = "A voter should not start under an id or in a group whose name is not valid UTF-16")]
     public void A_configured_name_that_is_no_text_should_be_refused()
     {

@@ -46,7 +46,6 @@ public sealed class EveryParticipantSpec(Postgres.PostgresServer server) : IAsyn
         Singleton,
         Actor,
         Postgres,
-        Locks,
         Own,
     }
 
@@ -169,12 +168,6 @@ public sealed class EveryParticipantSpec(Postgres.PostgresServer server) : IAsyn
     {
         await UntilAsync(() => _partners[kind].Commits >= expected);
         Assert.Equal((kind, expected), (kind, _partners[kind].Commits));
-        if (kind == Kind.Locks)
-        {
-            await using var released = await _survivor.Locks.Get("lock").AcquireAsync(Patience);
-            return;
-        }
-
         await UntilAsync(async () => await CountCommitsAsync(kind) >= expected, () => $"{kind} lacks a commit");
         Assert.Equal((kind, expected), (kind, await CountCommitsAsync(kind)));
     }
@@ -191,8 +184,7 @@ public sealed class EveryParticipantSpec(Postgres.PostgresServer server) : IAsyn
 
     private IAtomicTransaction Begin(TestNode caller, Kind kind, string id)
     {
-        object operation = kind == Kind.Locks ? HoldLocks.Of("lock") : new Samples.Deposit(1);
-        var transaction = Begin(caller, kind, new TransactionOptions { Id = $"{kind}-{id}" }, operation);
+        var transaction = Begin(caller, kind, new TransactionOptions { Id = $"{kind}-{id}" }, new Samples.Deposit(1));
         transaction.Enlist(Find(caller, $"partner-{kind}"), "work");
         return transaction;
     }
@@ -213,7 +205,6 @@ public sealed class EveryParticipantSpec(Postgres.PostgresServer server) : IAsyn
     {
         Start(_host, nameof(Kind.Actor), AccountOf("actor"));
         Start(_host, nameof(Kind.Postgres), PostgresParticipant.Props("every-kind", _source, IncrementAsync));
-        Start(_host, nameof(Kind.Locks), LocksParticipant.Props("locks"));
         Start(_host, nameof(Kind.Own), _own.Props);
     }
 

@@ -113,17 +113,6 @@ public sealed class ReleasedDataSpec : TestBed
         }
     }
 
-    [Fact]
-    public async Task A_program_of_the_first_release_should_compile_and_run()
-    {
-        await using var voter = new SoleVoter(Folder, Settings);
-        await voter.LockOnceAsync();
-
-        var said = await FirstReleaseProgram.Shop.RunAsync(voter.System, Patience);
-
-        Assert.Equal("Held, Bergen, here, akka.consensus.locks, HoldLocks", said);
-    }
-
     /// <summary>Starts a named voter with the id that its folder has.</summary>
     private SoleVoter StartNamed(int format)
     {
