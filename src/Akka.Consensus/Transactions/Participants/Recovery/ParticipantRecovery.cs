@@ -13,7 +13,7 @@ internal sealed class ParticipantRecovery
     public const string RollbackRemedy = "Its former class may still run, and would miss that change. Deploy it with SupportsFormerClass "
         + "returning false, once no node runs the former class.";
 
-    private const string AcceptRemedy = "To accept its state, add its persistence id to akka.consensus.transactions.accept-missing-events.";
+    private const string Accept = "add its persistence id to akka.consensus.transactions.accept-missing-events.";
 
     private const string DroppedRows = "An event adapter drops the events of transactions. Bind it only to your own types.";
 
@@ -216,14 +216,14 @@ internal sealed class ParticipantRecovery
 
         // Without transactions of its own to finish, it must not even show the other's data.
         var hasOwnTransactions = _role.Branches.Any(b => b.Transaction.Participants.Contains(b.Name));
-        return RecoveryResult.Doubtful($"{problem} {AcceptRemedy}") with { MayServe = hasOwnTransactions };
+        return RecoveryResult.Doubtful($"{problem} If that data is its own, {Accept}") with { MayServe = hasOwnTransactions };
     }
 
     /// <summary>Any participant but an entity votes on the data of its resource, which has lost nothing.</summary>
     private RecoveryResult JudgeDamage(string? problem) => problem is null ? RecoveryResult.Sound
         : Entity is null || IsLossAccepted ? RecoveryResult.Accepted($"{problem} Or compare the state with the other participants, and "
             + "correct it. The report ends with a recovery from a later snapshot.")
-        : RecoveryResult.Doubtful($"{problem} {AcceptRemedy}");
+        : RecoveryResult.Doubtful($"{problem} To accept its state, {Accept}");
 
     private RecoveryResult JudgeLoss()
     {
