@@ -52,6 +52,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     private const int ManyElements = 1000;
 
     private readonly Dictionary<Type, long> _replayed = [];
+    private bool _isCopyable;
 
     /// <summary>A recovery needs at most one copy for all its events: of the initial state, which other entities may share.</summary>
     public StateFold<TState>? Replay { get; set; }
@@ -109,7 +110,9 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public Func<IReadOnlyList<object>, TState> BeginEvents(TState state)
     {
-        var fold = FoldOrRefuse(state);
+        // An application that is known to change its state in place accepts copies, so it needs no rehearsal.
+        var fold = ChangesInPlace && _isCopyable ? new StateFold<TState>(ObjectCopy.Of(state), isProtected: false) : FoldOrRefuse(state);
+        _isCopyable = true;
         return rows => ApplyEvents(fold, rows);
     }
 
