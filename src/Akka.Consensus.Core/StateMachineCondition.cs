@@ -6,16 +6,16 @@ public enum StateMachineCondition
     /// <summary>It applies commands and answers.</summary>
     Running,
 
-    /// <summary>
-    /// It answers, but its state could not be saved, or was computed without the recorded culture or time zone. The node keeps its commands
-    /// since the last save instead.
-    /// </summary>
+    /// <summary>It answers, but its state could not be saved. The node keeps its commands since the last save instead.</summary>
     NotSaved,
 
     /// <summary>It answers, but the voters have different states, and no majority has the same.</summary>
     Disputed,
 
-    /// <summary>Its state differs from that of a majority of the voters, so it is unavailable on this node.</summary>
+    /// <summary>
+    /// Its state differs from that of a majority of the voters, or it has used a culture or a time zone that the host lacks. So it is
+    /// unavailable on this node.
+    /// </summary>
     Differs,
 
     /// <summary>One call has not returned for a long time.</summary>

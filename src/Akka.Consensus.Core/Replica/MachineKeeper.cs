@@ -113,7 +113,8 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     }
 
     /// <summary>Whether clients may see what a state machine has answered.</summary>
-    protected virtual bool MayAnswer(InstalledMachine machine) => machine.Verdict != StateMachineCondition.Differs;
+    protected virtual bool MayAnswer(InstalledMachine machine) =>
+        machine.Verdict != StateMachineCondition.Differs && machine.Lane?.MissingLocale is not { UsesSubstitute: true };
 
     /// <summary>The other nodes that get this node's reports. A learner answers clients too, so it is compared and listed.</summary>
     protected virtual IEnumerable<NodeId> FindRecipients() =>

@@ -12,13 +12,11 @@ namespace Akka.Consensus.Core.StateMachines;
 /// <param name="settings">The limits.</param>
 internal sealed class MissingLocale(string problem, GroupSettings settings)
 {
-    private bool _usesSubstitute;
-
     // The last save, while its digest may still be confirmed.
     private SaveEnded? _unconfirmed;
 
-    // Whether the last save that had time for it was confirmed.
-    private bool _isConfirmed;
+    /// <summary>Whether the state or an answer may depend on the substitute. Then no answer may leave this node.</summary>
+    public bool UsesSubstitute { get; private set; }
 
     /// <summary>What the host lacks, and what to do.</summary>
     public string Problem => problem;
@@ -28,8 +26,8 @@ internal sealed class MissingLocale(string problem, GroupSettings settings)
     /// <param name="settings">The limits.</param>
     public static long MaxKept(long stateLimit, GroupSettings settings) => Math.Clamp(stateLimit, Pile(settings), settings.MachineBytes);
 
-    /// <summary>A job has ended. A use must show before the next save, or the node would first be ready with a wrong state.</summary>
-    public void Observe(MachineRunner runner) => _usesSubstitute = runner.UsesSubstituteLocale;
+    /// <summary>A job has ended. A use must show before its answers leave.</summary>
+    public void Observe(MachineRunner runner) => UsesSubstitute = runner.UsesSubstituteLocale;
 
     /// <summary>Takes a save that has succeeded, and returns whether it may replace the steps now.</summary>
     /// <param name="save">The save.</param>
@@ -37,15 +35,15 @@ internal sealed class MissingLocale(string problem, GroupSettings settings)
     /// <param name="isInDoubt">Whether this node's state was found to differ from another's.</param>
     public bool Accept(SaveEnded save, long backlog, bool isInDoubt)
     {
-        _usesSubstitute |= save.Saved is { UsesSubstituteLocale: true };
-        (_isConfirmed, _unconfirmed) = (_isConfirmed && _unconfirmed is null, save);
-        return !_usesSubstitute && !isInDoubt && backlog >= Pile(settings);
+        UsesSubstitute |= save.Saved is { UsesSubstituteLocale: true };
+        _unconfirmed = save;
+        return !UsesSubstitute && !isInDoubt && backlog >= Pile(settings);
     }
 
     /// <summary>A voter with the locale has the digest of the last save. Returns that save if it may replace the steps now.</summary>
     public SaveEnded? Confirm(long backlog)
     {
-        (var save, _unconfirmed, _isConfirmed) = (_unconfirmed, null, true);
+        (var save, _unconfirmed) = (_unconfirmed, null);
         return backlog >= Pile(settings) ? save : null;
     }
 
@@ -59,9 +57,8 @@ internal sealed class MissingLocale(string problem, GroupSettings settings)
     public (StateMachineCondition Condition, string Problem) AddTo((StateMachineCondition Condition, string Problem) found) =>
         found.Condition switch
         {
-            StateMachineCondition.Running when _usesSubstitute && !_isConfirmed => (StateMachineCondition.NotSaved,
-                $"{problem} The state machine has used what is missing. So its commands are kept for that restart, and new ones are "
-                + "refused when there are too many."),
+            < StateMachineCondition.Differs when UsesSubstitute => (StateMachineCondition.Differs,
+                $"{problem} It has used what is missing, so it is unavailable on this node. Its commands are kept for that restart."),
             StateMachineCondition.Running => found,
             StateMachineCondition.Differs =>
                 (found.Condition, $"{problem} It is unavailable on this node, because its state differs from that of other voters."),

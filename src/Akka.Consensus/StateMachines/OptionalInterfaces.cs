@@ -44,12 +44,12 @@ public interface IDigestibleStateMachine
 
 /// <summary>
 /// Declares that a state machine's results depend on no culture and no time zone. A node whose host lacks those that the group has recorded
-/// then runs it as usual. Without this interface, that node logs a warning, and keeps the commands that it may have applied wrongly.
+/// then runs it as usual. Without this interface, that node stops answering as soon as the state machine uses what is missing.
 /// </summary>
 /// <remarks>
 /// Sorting text uses a culture, and so does parsing or formatting a date or a number. Without this interface, a node that lacks the culture
 /// keeps 8 MiB of commands if the state machine has not used it, or has the same state on a complete host. Its state then becomes final.
-/// Otherwise its health is degraded, and it keeps commands up to the limit of a saved state. The group then refuses further ones.
+/// Otherwise it keeps commands up to the limit of a saved state. The group then refuses further ones.
 /// </remarks>
 public interface ICultureIndependentStateMachine;
 

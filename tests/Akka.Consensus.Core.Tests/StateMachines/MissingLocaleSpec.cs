@@ -13,7 +13,7 @@ public sealed class MissingLocaleSpec
     private readonly MachineGroup _group = new(settings: Settings);
 
     [Theory]
-    [InlineData(true, 40, StateMachineCondition.NotSaved)]
+    [InlineData(true, 40, StateMachineCondition.Differs)]
     [InlineData(false, 2, StateMachineCondition.Running)]
     public void A_return_to_the_former_hosts_should_repair_the_state(bool usesSubstitute, int commands, StateMachineCondition condition)
     {
@@ -27,6 +27,15 @@ public sealed class MissingLocaleSpec
 
         Assert.Equal([1000 + 10 * (commands + 1)], Sums());
         Assert.All(_group.Nodes.Select(_group.ReportOf), report => Assert.Empty(report.Problem));
+    }
+
+    [Fact]
+    public void No_result_that_has_used_the_substitute_should_leave_its_node()
+    {
+        Move(_group.Nodes[1..], usesSubstitute: false, fee: 7);
+        _group.Nodes[1..].ForEach(node => node.UsesSubstitute = true);
+
+        Assert.Equal([10], Sums());
     }
 
     [Fact]
@@ -57,7 +66,7 @@ public sealed class MissingLocaleSpec
     }
 
     [Fact]
-    public void Commands_should_be_refused_at_the_limit_and_an_idle_group_should_write_nothing()
+    public void Commands_should_be_refused_without_a_complete_host_and_an_idle_group_should_write_nothing()
     {
         Move(_group.Nodes, usesSubstitute: true, fee: 0);
         Add(130);
@@ -65,7 +74,7 @@ public sealed class MissingLocaleSpec
 
         _group.Pass(seconds: 60);
 
-        Assert.Equal((Refusal.Full, entries), (_group.FindRefusal(MachineGroup.Name), _group.Log.Count));
+        Assert.Equal((Refusal.Stopped, entries), (_group.FindRefusal(MachineGroup.Name), _group.Log.Count));
     }
 
     [Fact]
@@ -84,17 +93,12 @@ public sealed class MissingLocaleSpec
     [Fact]
     public void A_voter_whose_state_is_confirmed_by_one_with_the_locale_should_not_halt_the_group()
     {
-        Move(_group.Nodes[0..2], usesSubstitute: true, fee: 0);
+        Move(_group.Nodes[1..3], usesSubstitute: true, fee: 0);
 
         Add(400);
 
         Assert.Null(_group.FindRefusal(MachineGroup.Name));
         Assert.All(_group.Nodes, node => Assert.InRange(_group.ReportOf(node).Backlog, 0, Settings.MachineBytes / 8));
-        Assert.True(_group.ReportOf(_group.Nodes[0]) is { Condition: StateMachineCondition.Running, Problem: "" });
-
-        Move([_group.Nodes[2]], usesSubstitute: true, fee: 0);
-        Add(30);
-        Assert.Equal(StateMachineCondition.NotSaved, _group.ReportOf(_group.Nodes[0]).Condition);
     }
 
     [Theory]

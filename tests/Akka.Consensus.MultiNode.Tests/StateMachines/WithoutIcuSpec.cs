@@ -18,14 +18,17 @@ public sealed class WithoutIcuSpec
         Assert.Equal(150, await PayAsync(cluster, "1,50"));
 
         await MoveAsync(cluster, hasIcu: false);
-        await PayAsync(cluster, "1,50");
-        await cluster.UntilLoggedAsync("node-1", "The state machine has used what is missing");
+        var refusal = await Record.ExceptionAsync(() => PayAsync(cluster, "1,50", TimeSpan.FromSeconds(5)));
+        await cluster.UntilLoggedAsync("node-1", "It has used what is missing");
         await cluster.GrantAsync("a snapshot follows");
         await UntilAsync(async () => await cluster.RunAsync("health") is { ExitCode: ExitCodes.Failure } health
             && $"{health}".Contains("lacks the culture de-DE. Install ICU", StringComparison.Ordinal));
 
         await MoveAsync(cluster, hasIcu: true);
-        Assert.Equal(450, await PayAsync(cluster, "1,50"));
+
+        // If the node had to replay the first command, it has refused the second. Otherwise it has kept it, and withheld the answer.
+        Assert.NotNull(refusal);
+        Assert.Equal(refusal is OutcomeUnknownException ? 450 : 300, await PayAsync(cluster, "1,50"));
         await UntilAsync(async () => (await cluster.RunAsync("health")).ExitCode == 0);
     }
 
@@ -44,10 +47,10 @@ public sealed class WithoutIcuSpec
         await UntilAsync(async () => (await cluster.RunAsync("status")).ExitCode == 0);
     }
 
-    private static async Task<long> PayAsync(RealCluster cluster, string amount)
+    private static async Task<long> PayAsync(RealCluster cluster, string amount, TimeSpan? timeout = null)
     {
         await using var client = ClusterConnection.Open(cluster.Access);
-        return await ReplicatedStateMachines.Get(client.System).Get<string, long>("till").ApplyAsync(amount, Patience);
+        return await ReplicatedStateMachines.Get(client.System).Get<string, long>("till").ApplyAsync(amount, timeout ?? Patience);
     }
 
     private Task<RealCluster> StartAsync(string culture)
