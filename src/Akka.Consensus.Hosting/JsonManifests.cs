@@ -16,9 +16,9 @@ internal sealed class JsonManifests
     public JsonManifests(Type marker, IEnumerable<Assembly> assemblies)
     {
         Marker = marker;
-        Marked = [.. assemblies.Prepend(marker.Assembly).Distinct().SelectMany(assembly => assembly.GetTypes())
-            .Where(type => !type.IsAbstract && type.IsAssignableTo(marker))];
-        foreach (var type in Marked.Where(type => !type.ContainsGenericParameters))
+        var marked = assemblies.Prepend(marker.Assembly).Distinct().SelectMany(assembly => assembly.GetTypes())
+            .Where(type => !type.IsAbstract && type.IsAssignableTo(marker));
+        foreach (var type in marked.Where(type => !type.ContainsGenericParameters))
             Add(type, type.GetCustomAttribute<JsonManifestAttribute>() is { } pinned ? pinned.Name : type.Name);
         if (_types.Count == 0)
         {
@@ -28,9 +28,6 @@ internal sealed class JsonManifests
     }
 
     public Type Marker { get; }
-
-    /// <summary>The <see cref="Types"/>, and the generic ones, which have no manifest.</summary>
-    public IReadOnlyList<Type> Marked { get; }
 
     public IEnumerable<Type> Types => _manifests.Keys;
 

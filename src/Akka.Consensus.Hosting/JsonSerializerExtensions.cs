@@ -23,12 +23,12 @@ public static class JsonSerializerExtensions
     /// with <see cref="HardeningExtensions.WithHardenedSerialization"/>. A type is stored under its simple name, or under its
     /// <see cref="JsonManifestAttribute"/>. The host fails to start if two types have the same name, or if the identifier is taken.
     /// Members can be of the types <see cref="IActorRef"/>, <see cref="ActorPath"/> and <see cref="Address"/>.
-    /// An operation or a result that loses data in JSON is refused, and the start logs a warning for types that cannot be read back.
+    /// A value that would not be read back as it is gets refused, with the name of the member.
     /// </summary>
     /// <remarks>
     /// For an operation that loses data or changes its class, <c>ExecuteAsync</c> and <c>CommitAsync</c> throw an <c>ArgumentException</c>,
-    /// and <c>TryChange</c> returns false. Such a result aborts its transaction. So does a value that cannot be read at all, such as one
-    /// with an abstract member, for which <c>TryChange</c> throws. Mark a cache with <c>[JsonIgnore]</c> or <c>[NonSerialized]</c>.
+    /// and <c>TryChange</c> returns false. Such a result aborts its transaction. For a message, an event or a snapshot, the serializer
+    /// throws a <c>SerializationException</c>. Mark a cache with <c>[JsonIgnore]</c> or <c>[NonSerialized]</c>.
     /// <para>The host also fails to start if a type implements two markers that have separate serializers.</para>
     /// </remarks>
     /// <typeparam name="TMarker">The marker interface. Generic types that implement it cannot be serialized.</typeparam>
@@ -59,18 +59,7 @@ public static class JsonSerializerExtensions
             {
                 RequireNoClash((ExtendedActorSystem)system, identifier, manifests);
                 WarnIfReserved(system, identifier, marker);
-                WarnOfUnfitTypes(system, new MarkedJsonSerializer((ExtendedActorSystem)system, identifier, manifests, copy));
             });
-    }
-
-    /// <summary>The start does not fail, because the application may never serialize such a type.</summary>
-    private static void WarnOfUnfitTypes(ActorSystem system, MarkedJsonSerializer serializer)
-    {
-        foreach (var type in serializer.Manifests.Marked)
-        {
-            if (serializer.FindProblem(type) is { } problem)
-                system.ConsensusLog().Warning("{0} may not survive serialization as JSON. {1}", type, problem);
-        }
     }
 
     private static void WarnIfReserved(ActorSystem system, int identifier, Type marker)

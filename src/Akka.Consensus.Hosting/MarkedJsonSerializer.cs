@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using System.Text.Json;
 using Akka.Actor;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions;
 using Akka.Serialization;
 
@@ -11,34 +12,26 @@ namespace Akka.Consensus.Hosting;
 internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int identifier, JsonManifests manifests,
     JsonSerializerOptions options) : SerializerWithStringManifest(system), IStrictSerializer
 {
-    // The first converter that matches is used, so those of the application keep their precedence.
-    private readonly JsonSerializerOptions _options =
-        new(options) { Converters = { new ActorRefConverter(system), new ActorPathConverter() } };
+    private readonly CheckedJson _json = new(options, new ActorRefConverter(system), new ActorPathConverter());
 
     public override int Identifier => identifier;
 
     public JsonManifests Manifests => manifests;
 
-    /// <inheritdoc cref="JsonTypeCheck.FindProblem"/>
-    public string? FindProblem(Type type) => JsonTypeCheck.FindProblem(type, _options);
-
-    public bool WritesSame(object value, object readBack) =>
-        JsonElement.DeepEquals(JsonSerializer.SerializeToElement(value, _options), JsonSerializer.SerializeToElement(readBack, _options));
-
     public override string Manifest(object o) => manifests.ManifestOf(o.GetType());
 
     public override byte[] ToBinary(object obj)
     {
-        var manifest = Manifest(obj);
-        try
-        {
-            // The digests of requests depend on these bytes. The overload with a type would omit the $type of a polymorphic value.
-            return JsonSerializer.SerializeToUtf8Bytes(obj, _options);
-        }
-        catch (Exception failure)
-        {
-            throw new SerializationException($"{manifest} cannot be written as JSON. {failure.Message}", failure);
-        }
+        var bytes = Write(obj, isChecked: true, out var loss);
+        return loss is null ? bytes : throw new SerializationException(loss);
+    }
+
+    public byte[] WriteUnchecked(object value) => Write(value, isChecked: false, out _);
+
+    public string? FindLoss(object value)
+    {
+        Write(value, isChecked: true, out var loss);
+        return loss;
     }
 
     public override object FromBinary(byte[] bytes, string manifest)
@@ -46,11 +39,25 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
         var type = manifests.TypeOf(manifest);
         try
         {
-            return JsonSerializer.Deserialize(bytes, type, _options) ?? throw new JsonException("The value is null.");
+            return JsonSerializer.Deserialize(bytes, type, _json.Options) ?? throw new JsonException("The value is null.");
         }
         catch (Exception failure)
         {
             throw new SerializationException($"{type} cannot be read from JSON. {failure.Message}", failure);
+        }
+    }
+
+    private byte[] Write(object value, bool isChecked, out string? loss)
+    {
+        (var manifest, loss) = (Manifest(value), null);
+        try
+        {
+            // The digests of requests depend on these bytes. The overload with a type would omit the $type of a polymorphic value.
+            return isChecked ? _json.Write(value, out loss) : JsonSerializer.SerializeToUtf8Bytes(value, _json.Options);
+        }
+        catch (Exception failure)
+        {
+            throw new SerializationException($"{manifest} cannot be written as JSON. {failure.Message}", failure);
         }
     }
 }

@@ -8,6 +8,7 @@ namespace Akka.Consensus.Replication;
 /// A map whose values are of one type. Each call behaves and fails like that of <see cref="IReplicatedMap"/>. Thread-safe.
 /// </summary>
 /// <remarks>
+/// A write throws an <see cref="ArgumentException"/> and stores nothing if JSON would not read the value back as it is.
 /// If a value cannot be deserialized, a read or a watch throws the serializer's exception, with the map, the key and the version in its
 /// message. <see cref="Exception.Data"/> has them as <c>Map</c>, <c>Key</c> and <c>Version</c>. A mirror leaves the key out instead.
 /// </remarks>

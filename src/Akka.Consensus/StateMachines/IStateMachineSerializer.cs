@@ -1,6 +1,7 @@
-using System.Reflection;
+using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus;
 
@@ -20,53 +21,52 @@ public interface IStateMachineSerializer
 /// <summary>JSON by System.Text.Json. Includes fields, because those of a tuple would otherwise be dropped silently.</summary>
 internal sealed class StateMachineJson : IStateMachineSerializer
 {
-    // Reading takes longer than writing, and as much memory as the state.
-    private const int MaxAlwaysChecked = 4 * 1024 * 1024;
+    private const int MaxLossLength = 2000;
 
-    private static readonly JsonSerializerOptions Options = new() { IncludeFields = true, Converters = { MachineLocale.LocalTimes } };
-
-    private static readonly JsonSerializerOptions ForStates = new(Options)
-    {
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RequireMembers } },
-    };
-
-    private static readonly JsonSerializerOptions ForDigests = CreateForDigests();
+    private static readonly CheckedJson Json = new(new() { IncludeFields = true }, MachineLocale.LocalTimes);
 
     public static StateMachineJson Instance { get; } = new();
 
-    public ReadOnlyMemory<byte> Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Options);
+    // No JSON begins like this, so a client of any release throws.
+    private static ReadOnlySpan<byte> LossMark => "!"u8;
 
-    public T Read<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Options)!;
+    /// <exception cref="ArgumentException">The value would not be read back as it is.</exception>
+    public ReadOnlyMemory<byte> Write<T>(T value)
+    {
+        var written = Json.Write(value, out var loss);
+        return loss is null ? written : throw new ArgumentException(loss);
+    }
+
+    public T Read<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Json.Options)!;
+
+    /// <inheritdoc cref="CheckedJson.FindProblem"/>
+    public static string? FindProblem<T>() => Json.FindProblem(typeof(T));
+
+    /// <summary>
+    /// Serializes an answer. A loss must not fail the command, because voters of other releases keep its effect, and so did this voter
+    /// before a replay.
+    /// </summary>
+    /// <param name="answer">The answer.</param>
+    /// <param name="notice">What to send in its place, for <see cref="FindLoss"/>; null if it loses nothing.</param>
+    public static byte[] WriteAnswer<T>(T answer, out byte[]? notice)
+    {
+        var written = Json.Write(answer, out var loss);
+        notice = loss is null ? null : [.. LossMark, .. Encoding.UTF8.GetBytes(PlainText.Shorten(loss, MaxLossLength))];
+        return written;
+    }
+
+    /// <summary>Why a voter has withheld its answer; null if these bytes are the answer.</summary>
+    public static string? FindLoss(ReadOnlySpan<byte> answer) =>
+        answer.StartsWith(LossMark) ? Encoding.UTF8.GetString(answer[LossMark.Length..]) : null;
 
     /// <summary>The digest of a saved state.</summary>
-    public static long Digest<T>(ReadOnlyMemory<byte> saved) => new JsonDigest(ForDigests).Of(saved.Span, typeof(T));
+    public static long Digest<T>(ReadOnlyMemory<byte> saved) => new JsonDigest(Json.Options).Of(saved.Span, typeof(T));
 
     /// <summary>Serializes a state for a snapshot. The log is dropped behind a snapshot, so it must lose nothing.</summary>
-    /// <param name="state">The state.</param>
-    /// <param name="hasPassed">Whether the previous state was saved. Then a large one is not read back.</param>
     /// <exception cref="InvalidOperationException">The state would not be read back as it is.</exception>
-    public ReadOnlyMemory<byte> Save<T>(T state, bool hasPassed)
+    public static byte[] Save<T>(T state)
     {
-        var saved = JsonSerializer.SerializeToUtf8Bytes(state, ForStates);
-        return (hasPassed && saved.Length > MaxAlwaysChecked) || Write(Read<T>(saved)).Span.SequenceEqual(saved)
-            ? saved
-            : throw new InvalidOperationException(
-                $"{typeof(T)} does not survive a JSON round trip. Use other types, or a custom serializer.");
-    }
-
-    // Only options that are read-only keep their contracts.
-    private static JsonSerializerOptions CreateForDigests()
-    {
-        var options = new JsonSerializerOptions(Options);
-        options.MakeReadOnly(populateMissingResolver: true);
-        return options;
-    }
-
-    private static void RequireMembers(JsonTypeInfo type)
-    {
-        if (type is { Kind: JsonTypeInfoKind.Object, Properties.Count: 0, PolymorphismOptions: null }
-            && type.Type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic).Length > 0)
-            throw new InvalidOperationException(
-                $"{type.Type} has no public members, so JSON serialization drops its content. Use [JsonInclude].");
+        var saved = Json.WriteState(state, out var loss);
+        return loss is null ? saved : throw new InvalidOperationException(loss);
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus;
 
@@ -6,9 +7,9 @@ namespace Akka.Consensus;
 /// A state machine that uses the application's own types. It is one function, from a state and a command to the next state and an answer.
 /// </summary>
 /// <remarks>
-/// <para>States are immutable values that are replaced: records, numbers, immutable collections. So a command that throws changes nothing,
-/// and a query is a command whose new state is discarded. Do not depend on the order of a dictionary or set with string keys: it may
-/// differ between voters.</para>
+/// <para>A command that throws changes nothing, and a query is a command whose new state is discarded. That costs nothing if the state is
+/// immutable: records, numbers, immutable collections. Any other state is copied for each query and after each exception, and earlier
+/// commands may then run again. Do not depend on the order of a dictionary or set: it may differ between voters.</para>
 /// <para>The requirements of <see cref="IReplicatedStateMachine"/> apply here too.</para>
 /// </remarks>
 /// <typeparam name="TState">The type of the state.</typeparam>
@@ -19,30 +20,44 @@ namespace Akka.Consensus;
 public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState initial, IStateMachineSerializer? serializer = null)
     : IReplicatedStateMachine, ISelfFreezing
 {
-    private readonly Lazy<bool> _isImmutable = new(() => Immutability.Holds(typeof(TState)));
+    private static readonly bool IsImmutable = Immutability.Holds(typeof(TState));
+
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
-    private TState _state = initial;
-    private bool _hasPassed;
+
+    // Several instances may be given the same initial state.
+    private TState _state = Protect(initial);
+
+    // Null for an immutable state, and before the first command.
+    private RevertibleState<TState>? _revertible;
 
     /// <summary>Returns the next state and the answer. They must depend only on the arguments.</summary>
     protected abstract (TState State, TAnswer Answer) Apply(TState state, TCommand command);
 
     ReadOnlyMemory<byte> IReplicatedStateMachine.Apply(ReadOnlyMemory<byte> command)
     {
-        var (next, answer) = Apply(_state, _serializer.Read<TCommand>(command));
-        var written = _serializer.Write(answer);
-        if (written.Length > StateMachineLimits.MaxBytes)
-            throw new InvalidOperationException($"The result has {written.Length} bytes, but the limit is {StateMachineLimits.MaxBytes}.");
-        _state = next;
+        var read = _serializer.Read<TCommand>(command);
+        _revertible ??= IsImmutable ? null : new(_state);
+        ReadOnlyMemory<byte> written;
+        try
+        {
+            (_state, written) = Run(_state, read);
+        }
+        catch (Exception thrown) when (_revertible is not null && !ProcessFailure.Is(thrown))
+        {
+            _state = _revertible.Revert();
+            throw;
+        }
+
+        _revertible?.Add(_state, RepeatOf(command.ToArray()), command.Length);
         return written;
     }
 
     ReadOnlyMemory<byte> IReplicatedStateMachine.Query(ReadOnlyMemory<byte> query) =>
-        _serializer.Write(Apply(_state, _serializer.Read<TCommand>(query)).Answer);
+        Run(Protect(_state), _serializer.Read<TCommand>(query)).Answer;
 
     ReadOnlyMemory<byte> IReplicatedStateMachine.Save() => Save(_state);
 
-    void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => _state = _serializer.Read<TState>(saved);
+    void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => (_state, _revertible) = (_serializer.Read<TState>(saved), null);
 
     Func<SavedState> ISelfFreezing.Freeze()
     {
@@ -50,20 +65,40 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
         var map = GetType().GetInterfaceMap(typeof(IReplicatedStateMachine));
         var isOwn = map.TargetMethods[Array.FindIndex(map.InterfaceMethods, m => m.Name == nameof(Save))].DeclaringType
             == typeof(ReplicatedStateMachine<TState, TCommand, TAnswer>);
-        var (state, saved) = (_state, isOwn && _isImmutable.Value ? null : ((IReplicatedStateMachine)this).Save().ToArray());
+        var (state, saved) = (_state, isOwn && IsImmutable ? null : ((IReplicatedStateMachine)this).Save().ToArray());
         return () => (saved is null ? Save(state) : saved) is var bytes && isOwn && _serializer is StateMachineJson
             ? new SavedState(bytes, StateMachineJson.Digest<TState>(bytes))
             : new SavedState(bytes, SavedState.DigestInAnyOrder(bytes.Span));
     }
 
-    private ReadOnlyMemory<byte> Save(TState state)
+    private static TState Protect(TState state) => IsImmutable ? state : ObjectCopy.Of(state);
+
+    private (TState State, ReadOnlyMemory<byte> Answer) Run(TState state, TCommand command)
     {
-        // Copied, because snapshots refer to the result, and the serializer may use its buffer again.
-        if (_serializer is not StateMachineJson json)
-            return _serializer.Write(state).ToArray();
-        (var hadPassed, _hasPassed) = (_hasPassed, false);
-        var saved = json.Save(state, hadPassed);
-        _hasPassed = true;
-        return saved;
+        var (next, answer) = Apply(state, command);
+        byte[]? notice = null;
+        var written = _serializer is StateMachineJson ? StateMachineJson.WriteAnswer(answer, out notice) : _serializer.Write(answer);
+        if (written.Length > StateMachineLimits.MaxBytes)
+            throw new InvalidOperationException($"The result has {written.Length} bytes, but the limit is {StateMachineLimits.MaxBytes}.");
+        return (next, notice is null ? written : notice);
     }
+
+    /// <summary>A function that applies a command again, in the version that is in effect now.</summary>
+    private Func<TState, TState> RepeatOf(byte[] command)
+    {
+        var versioned = this as IVersionedStateMachine;
+        var version = versioned?.VersionInEffect ?? 0;
+        return state =>
+        {
+            var present = versioned?.VersionInEffect ?? 0;
+            versioned?.VersionInEffect = version;
+            var next = Apply(state, _serializer.Read<TCommand>(command)).State;
+            versioned?.VersionInEffect = present;
+            return next;
+        };
+    }
+
+    // Copied, because snapshots refer to the result, and the serializer may use its buffer again.
+    private ReadOnlyMemory<byte> Save(TState state) =>
+        _serializer is StateMachineJson ? StateMachineJson.Save(state) : _serializer.Write(state).ToArray();
 }

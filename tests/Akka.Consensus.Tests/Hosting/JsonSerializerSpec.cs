@@ -132,7 +132,7 @@ public sealed class JsonSerializerSpec : TestBed
         string? Send(object operation)
         {
             var sent = OperationChecks.Of(sender).Inspect(operation, Operations.Write(sender, operation), out var loss);
-            return loss?.Reason ?? OperationChecks.Of(reader).FindUnknownMember(sent, Operations.Read(reader, sent));
+            return loss ?? OperationChecks.Of(reader).FindUnknownMember(sent, Operations.Read(reader, sent));
         }
     }
 

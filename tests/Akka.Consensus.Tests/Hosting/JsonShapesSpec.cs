@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using System.Runtime.Serialization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -22,11 +23,15 @@ public sealed class JsonShapesSpec : TestBed
     [
         (new WithField { Count = 3 }, "Count is lost"),
         (new WithHiddenSetter { Count = 3 }, "Count is lost"),
-        (new Move((1, 2)), "To is lost"),
+        (new Move((1, 2)), "Move.To is read back empty"),
         (new Weigh(new Grams(3)), "Weight"),
-        (new Ship(new Express("Oslo")), "the Express in Ship.By is read back as Delivery"),
+        (new Ship(new Express("Oslo")), "The Express in Ship.By is read back as Delivery"),
         (Sealed.Of(3), "_count is lost"),
-        (new Undo(new Stack<int>([1, 2])), "Undo.Steps differs"),
+        (new Undo(new Stack<int>([1, 2])), "stack in Undo.Steps"),
+        (new Annotate(3), "Annotate.Note is read back as raw JSON"),
+        (new Label(new(StringComparer.OrdinalIgnoreCase)), "comparer of Label.Tags"),
+        (Cached.Filled([4, 6]), "is lost"),
+        (new WithoutSetter(), "WithoutSetter.Counts is lost"),
     ];
 
     private static readonly IData[] Kept =
@@ -34,8 +39,8 @@ public sealed class JsonShapesSpec : TestBed
         new Ship(new Delivery("Oslo")),
         new Annotate(JsonElement.Parse("""{ "a": 1 }""")),
         new Annotate(null),
-        new Annotate(3),
-        new Annotate(new Dictionary<string, object> { ["source"] = "web", ["by"] = new Delivery("Oslo") }),
+        new Cached([4, 6]),
+        new Label(new(StringComparer.Ordinal) { "a" }),
         new Pick(ImmutableArray.Create(1, 2)),
         new Pick(new OwnList([1, 2])),
         new Attach(JsonValue.Create(3), ActorRefs.Nobody),
@@ -89,19 +94,19 @@ public sealed class JsonShapesSpec : TestBed
     }
 
     [Fact]
-    public async Task Only_ExecuteAsync_should_refuse_the_loss_of_what_may_be_a_cache()
+    public async Task A_message_or_an_event_should_be_refused_like_an_operation()
     {
         await StartAsync();
-        var cached = new Cached([4, 6]);
-        cached.Sum();
+        var serialization = _host!.System().Serialization;
 
-        await Assert.ThrowsAsync<ArgumentException>(() => Begin(cached).ExecuteAsync(Patience));
+        foreach (var (value, reason) in Altered)
+        {
+            Assert.Matches(reason, Assert.Throws<SerializationException>(() => serialization.Serialize(value)).Message);
+            Assert.Matches(reason, await _entity.Ask<string>(new Store(value), Patience));
+        }
 
-        Assert.IsType<Committed>(await Begin(cached).CommitAsync(Patience));
-        Assert.EndsWith("applied", await _entity.Ask<string>(cached, Patience), StringComparison.Ordinal);
-        var both = Begin(cached);
-        both.Enlist(_host!.System().ActorOf(Props.Empty), Altered[0].Value);
-        await Assert.ThrowsAsync<ArgumentException>(() => both.CommitAsync(Patience));
+        foreach (var value in Kept)
+            Assert.Equal("stored", await _entity.Ask<string>(new Store(value), Patience));
     }
 
     [Fact]
@@ -115,37 +120,21 @@ public sealed class JsonShapesSpec : TestBed
     }
 
     [Fact]
-    public async Task With_another_serializer_only_ExecuteAsync_should_refuse_a_changed_class()
+    public async Task With_another_serializer_each_call_should_refuse_a_changed_class()
     {
         await StartAsync(akka => akka.WithCustomSerializer("own", [typeof(IData)], system => new OwnSerializer(system)));
         var express = new Ship(new Express("Oslo"));
 
         await Assert.ThrowsAsync<ArgumentException>(() => Begin(express).ExecuteAsync(Patience));
+        await Assert.ThrowsAsync<ArgumentException>(() => Begin(express).CommitAsync(Patience));
+        Assert.Matches("Express", await _entity.Ask<string>(express, Patience));
+        Assert.Matches("Express", await _entity.Ask<string>(new Store(express), Patience));
 
-        Assert.IsType<Committed>(await Begin(express).CommitAsync(Patience));
-        Assert.EndsWith("applied", await _entity.Ask<string>(express, Patience), StringComparison.Ordinal);
-        foreach (var value in new IData[] { new Annotate(3), new FormerShip(new Delivery("Oslo")) })
+        foreach (var value in new IData[] { new Measure(1.25), new FormerShip(new Delivery("Oslo")) })
+        {
             await AssertAcceptedAsync(value);
-    }
-
-    [Fact]
-    public async Task The_start_should_name_the_types_that_cannot_work_and_no_others()
-    {
-        var host = await StartMemberAsync(akka => akka.WithJsonSerializer<IData>(7001));
-
-        var named = GetType().GetNestedTypes().Where(type => host.Problems().Any(w => w.StartsWith($"{type} ", StringComparison.Ordinal)));
-
-        Assert.Equal("Annotate Box`1 Misnamed Move Nest Undo Weigh WithField WithHiddenSetter WithoutSetter",
-            string.Join(' ', named.Select(type => type.Name).Order(StringComparer.Ordinal)));
-    }
-
-    [Fact]
-    public void A_derived_type_should_be_named_if_the_options_reject_its_discriminator()
-    {
-        Assert.Null(JsonTypeCheck.FindProblem(typeof(Port), JsonSerializerOptions.Default));
-        Assert.Null(JsonTypeCheck.FindProblem(typeof(Route), JsonSerializerOptions.Strict));
-        Assert.Matches("only as a member", JsonTypeCheck.FindProblem(typeof(Port), JsonSerializerOptions.Strict));
-        Assert.Matches("only as a member", JsonTypeCheck.FindProblem(typeof(Port), new() { ReferenceHandler = ReferenceHandler.Preserve }));
+            Assert.Equal("stored", await _entity.Ask<string>(new Store(value), Patience));
+        }
     }
 
     private async Task AssertAcceptedAsync(IData value)
@@ -203,17 +192,14 @@ public sealed class JsonShapesSpec : TestBed
 
         public int[] Lines { get; } = lines;
 
+        public static Cached Filled(int[] lines) => new(lines) { _sum = lines.Sum(), _label = new("Oslo") };
+
         public (int, Delivery) Sum() => (_sum ??= Lines.Sum(), _label ??= new("Oslo"));
     }
 
     public sealed class WithoutSetter : IData
     {
         public List<int> Counts { get; } = [];
-    }
-
-    public sealed class Misnamed(int number) : IData
-    {
-        public int Count => number;
     }
 
     public readonly struct Grams(int value)
@@ -259,11 +245,11 @@ public sealed class JsonShapesSpec : TestBed
 
     public sealed record Measure([property: JsonConverter(typeof(Rounding))] double Length) : IData;
 
-    public sealed record Nest(List<IData> Parts) : IData;
-
-    public sealed record Box<T>(T Value) : IData;
+    public sealed record Label(HashSet<string> Tags) : IData;
 
     public sealed record Fetch(int Index) : IData;
+
+    private sealed record Store(IData Event);
 
     private sealed class OwnList(List<int> items) : IEnumerable<int>
     {
@@ -308,10 +294,14 @@ public sealed class JsonShapesSpec : TestBed
 
         protected override object? ResultOf(int state, object operation) => operation is Fetch(var index) ? Altered[index].Value : null;
 
+        protected override int ApplyFormerEvent(int state, object stored) => state;
+
         protected override void OnMessage(object message)
         {
             var sender = Sender;
-            if (!TryChange(message, () => sender.Tell($"{State} applied"), out var reason))
+            if (message is Store(var stored))
+                RunCommand(turn => sender.Tell(Record.Exception(() => turn.Persist(stored, _ => { }))?.Message ?? "stored"));
+            else if (!TryChange(message, () => sender.Tell($"{State} applied"), out var reason))
                 sender.Tell(reason!);
         }
     }

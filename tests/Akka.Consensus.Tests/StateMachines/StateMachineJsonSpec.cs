@@ -44,7 +44,7 @@ public sealed class StateMachineJsonSpec
         IReplicatedStateMachine machine = new Hoarder();
         machine.Apply("1"u8.ToArray());
 
-        Assert.Contains("no public members", Assert.Throws<InvalidOperationException>(() => machine.Save()).Message,
+        Assert.Contains("Hidden.Sum is lost", Assert.Throws<InvalidOperationException>(() => machine.Save()).Message,
             StringComparison.Ordinal);
     }
 
@@ -55,7 +55,7 @@ public sealed class StateMachineJsonSpec
 
         Assert.Throws<InvalidOperationException>(() => machine.Apply("40000"u8.ToArray()));
 
-        Assert.Equal("[]", Encoding.UTF8.GetString(machine.Save().Span));
+        Assert.Equal("\"\"", Encoding.UTF8.GetString(machine.Query("0"u8.ToArray()).Span));
     }
 
     private sealed record Hidden
@@ -76,7 +76,7 @@ public sealed class StateMachineJsonSpec
     private sealed class Pile() : ReplicatedStateMachine<ImmutableStack<int>, int, string>([])
     {
         protected override (ImmutableStack<int> State, string Answer) Apply(ImmutableStack<int> state, int command) =>
-            (state.Push(command), new string('x', command));
+            (state.Push(command), new string('x', command + state.Count()));
     }
 
     private sealed class Balances() : ReplicatedStateMachine<(long Ada, long Bob), long, long>((100, 0))

@@ -16,7 +16,17 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
     {
         Inspect(new Stamped(1), out var loss);
 
-        Assert.Contains("Stamped.Id is lost", loss?.Reason, StringComparison.Ordinal);
+        Assert.Contains("Stamped.Id is lost", loss, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_lost_comparer_and_a_reversed_stack_should_be_refused_with_any_serializer()
+    {
+        Inspect(new Tagging(new(StringComparer.OrdinalIgnoreCase) { "a" }), out var ofSet);
+        Inspect(new Undo(new([1, 2])), out var ofStack);
+
+        Assert.Contains("comparer of Tagging.Tags", ofSet, StringComparison.Ordinal);
+        Assert.Contains("Undo.Steps", ofStack, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +59,7 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
     private Operation WithComputedField(object operation) =>
         Inspect(operation, out _) with { Members = Inspect(new ComputedMove("ada", 100), out _).Members };
 
-    private Operation Inspect(object operation, out OperationChecks.Loss? loss) =>
+    private Operation Inspect(object operation, out string? loss) =>
         Checks.Inspect(operation, Operations.Write((ExtendedActorSystem)node.System, operation), out loss);
 
     private sealed record Stamped(long Amount)
@@ -61,6 +71,10 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
     {
         internal bool IsCredit { get; } = Amount > 0;
     }
+
+    private sealed record Tagging(HashSet<string> Tags);
+
+    private sealed record Undo(Stack<int> Steps);
 
     private sealed record Order(Sku[] Items);
 

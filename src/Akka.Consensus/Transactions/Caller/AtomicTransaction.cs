@@ -16,7 +16,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     private static readonly ImmutableArray<NodeId> MostAcceptors = [.. Enumerable.Repeat(LongestNode, 9)];
 
     private readonly List<(string Participant, Operation Operation)> _parts = [];
-    private OperationChecks.Loss? _loss;
+    private string? _loss;
     private bool _isBegun;
     private bool _isRepeatable;
 
@@ -84,7 +84,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
             throw new ArgumentException($"The operations of a transaction may take at most {Run.MaxBytes} bytes together. "
                 + "They are sent in one message.", nameof(operation));
         _parts.Add((name, OperationChecks.Of(system).Inspect(operation, written, out var loss)));
-        _loss = _loss is { IsCertain: true } ? _loss : loss ?? _loss;
+        _loss ??= loss;
     }
 
     public async Task<TransactionOutcome> CommitAsync(TimeSpan timeout, CancellationToken cancellationToken = default)
@@ -93,8 +93,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         var limit = Durations.Wait(timeout, nameof(timeout));
         RequireOpen();
         RequireParticipant();
-        if (_loss is { IsCertain: true })
-            throw new ArgumentException(_loss.Reason);
+        if (_loss is not null)
+            throw new ArgumentException(_loss);
         _isBegun = true;
         Transaction transaction;
         try
@@ -117,7 +117,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         ArgumentOutOfRangeException.ThrowIfEqual(timeout, TimeSpan.Zero);
         var (limit, request) = (Durations.Wait(timeout, nameof(timeout)) ?? TimeSpan.MaxValue, CreateRequest());
         if (_loss is not null)
-            throw new ArgumentException(_loss.Reason);
+            throw new ArgumentException(_loss);
         if (!_isRepeatable)
             RequireOpen();
         (_isBegun, _isRepeatable) = (true, request.Tag.IsRepeatable);

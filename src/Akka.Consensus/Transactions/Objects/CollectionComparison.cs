@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Reflection;
@@ -17,6 +18,9 @@ internal static class CollectionComparison
         typeof(IReadOnlyDictionary<,>),
     ];
 
+    private static readonly ConcurrentDictionary<Type, PropertyInfo?> Comparers = [];
+    private static readonly ConcurrentDictionary<Type, object?> Defaults = [];
+
     /// <summary>The array that has the items of an ImmutableArray; otherwise the value itself.</summary>
     public static object Unwrap(object value) =>
         value is ValueType and IEnumerable && ObjectShape.Is(value.GetType(), typeof(ImmutableArray<>))
@@ -33,9 +37,29 @@ internal static class CollectionComparison
             return true;
 
         // With default comparers, a list, a set and a sorted set differ only when an item is added.
-        var declared = TypesIn(field?.FieldType ?? typeof(object)).Where(type => type.IsInstanceOfType(left)).ToList();
-        var isReadOnly = declared.Count > 0 && declared.TrueForAll(type => Array.Exists(ReadOnlyViews, view => ObjectShape.Is(type, view)));
-        return isReadOnly && one.IsDefault && other.IsDefault;
+        return IsReadOnly(left, field) && one.IsDefault && other.IsDefault;
+    }
+
+    /// <summary>Whether a copy finds and sorts its items as the original does. It may be another kind of collection.</summary>
+    public static bool KeepsComparer(object original, object copy, FieldInfo? field)
+    {
+        var (one, other) = (ComparerOf(original), ComparerOf(copy));
+        return one == other || (one.IsDefault && other.IsDefault && !(one.IsSorting && other.IsSorting))
+            || (other.Type is null && (field is null || IsReadOnly(original, field)));
+    }
+
+    /// <summary>Whether a standard collection of the declared type, with the same items, is certain to take its place.</summary>
+    public static bool IsPlain(object collection, Type declared, bool isState)
+    {
+        var type = Unwrap(collection).GetType();
+        if (ObjectShape.Of(type) is not { IsCollection: true, ContentFields: [] })
+            return false;
+
+        // A state may add to a set that is declared as ICollection, and would then add to a list.
+        var comparer = ComparerOf(collection);
+        var keepsKind = type == declared || comparer.Type is null
+            || (!comparer.IsSorting && (!isState || collection is IDictionary || declared.Name.Contains("Set", StringComparison.Ordinal)));
+        return keepsKind && comparer.IsDefault && comparer.Type != StringComparer.Ordinal.GetType();
     }
 
     /// <summary>For each key on the left, the position of its partner: an equal key, or else the most similar one that is left.</summary>
@@ -87,6 +111,12 @@ internal static class CollectionComparison
         return digest.ToHashCode();
     }
 
+    private static bool IsReadOnly(object collection, FieldInfo? field)
+    {
+        var declared = TypesIn(field?.FieldType ?? typeof(object)).Where(type => type.IsInstanceOfType(collection)).ToList();
+        return declared.Count > 0 && declared.TrueForAll(type => Array.Exists(ReadOnlyViews, view => ObjectShape.Is(type, view)));
+    }
+
     // A collection may be the field's value, or an item of that value.
     private static IEnumerable<Type> TypesIn(Type type) =>
         (type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments).SelectMany(TypesIn).Append(type);
@@ -100,7 +130,7 @@ internal static class CollectionComparison
             return ComparerOf(inner!.GetValue(collection)!);
         }
 
-        var property = type.GetProperty("Comparer") ?? type.GetProperty("KeyComparer");
+        var property = Comparers.GetOrAdd(type, static type => type.GetProperty("Comparer") ?? type.GetProperty("KeyComparer"));
         if (property?.GetValue(collection) is not { } comparer)
             return (null, IsDefault: true, IsSorting: false);
         var isSorting = ObjectShape.Is(property.PropertyType, typeof(IComparer<>));
@@ -108,7 +138,8 @@ internal static class CollectionComparison
             return ((isSorting ? comparer : EqualityComparer<string>.Default).GetType(), IsDefault: true, isSorting);
 
         // Each default comparer extends the class whose property returns it.
-        var standard = comparer.GetType().BaseType?.GetProperty(nameof(Comparer<>.Default), BindingFlags.Static | BindingFlags.Public);
-        return (comparer.GetType(), ReferenceEquals(comparer, standard?.GetValue(null)), isSorting);
+        var standard = Defaults.GetOrAdd(comparer.GetType(), static type =>
+            type.BaseType?.GetProperty(nameof(Comparer<>.Default), BindingFlags.Static | BindingFlags.Public)?.GetValue(null));
+        return (comparer.GetType(), ReferenceEquals(comparer, standard), isSorting);
     }
 }

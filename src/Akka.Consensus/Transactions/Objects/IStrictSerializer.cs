@@ -1,11 +1,13 @@
 namespace Akka.Consensus.Transactions;
 
 /// <summary>
-/// A serializer of this library, with which no call may commit a value that is certainly altered. The application's own serializers
-/// may alter values on purpose, so they get only the general checks, and only in ExecuteAsync.
+/// A serializer of this library, whose ToBinary throws for a value that would lose data. Transactions need the two steps apart: they
+/// report a loss in their own ways, and the application may have its own comparison for a state.
 /// </summary>
 internal interface IStrictSerializer
 {
-    /// <summary>Whether it writes the same content for both. It does for a value that a converter has rounded.</summary>
-    bool WritesSame(object value, object readBack);
+    byte[] WriteUnchecked(object value);
+
+    /// <summary>What would be lost, with the remedy; null for nothing.</summary>
+    string? FindLoss(object value);
 }

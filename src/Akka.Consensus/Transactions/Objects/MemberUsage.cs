@@ -134,10 +134,13 @@ internal sealed class MemberUsage
 
     public static bool IsOfLibrary(Type type) => type.Namespace?.Split('.')[0] is "System" or "Newtonsoft" or "Google";
 
+    /// <summary>Whether it is null, zero or empty.</summary>
+    public static bool IsBlank(object? value) => Member.IsEmpty(value) || TryGet(() => value!.Equals(ZeroOf(value.GetType())));
+
     private static object? ZeroOf(Type type) =>
         type.IsValueType && Nullable.GetUnderlyingType(type) is null ? RuntimeHelpers.GetUninitializedObject(type) : null;
 
-    private static void FillCaches(object value)
+    public static void FillCaches(object value)
     {
         foreach (var property in value.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public))
             TryGet(() => property.GetValue(value));
@@ -159,6 +162,6 @@ internal sealed class MemberUsage
         private bool IsSameKind(object? value) => (value is ValueType) == (Default is ValueType);
 
         // Many serializers do not tell null from empty.
-        private static bool IsEmpty(object? value) => value is null or "" || ItemsOf(value)?.Cast<object?>().Any() == false;
+        public static bool IsEmpty(object? value) => value is null or "" || ItemsOf(value)?.Cast<object?>().Any() == false;
     }
 }

@@ -2,6 +2,9 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Akka.Util;
 
 namespace Akka.Consensus.Transactions;
@@ -14,7 +17,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 {
     private static readonly ConcurrentDictionary<(ObjectShape Shape, Scope Scope), FieldInfo[]> Compared = [];
 
-    private readonly Stack<(object? Left, object? Right, FieldInfo? Field)> _pending = new();
+    private readonly Stack<(object? Left, object? Right, FieldInfo? Field, object? Owner)> _pending = new();
     private readonly HashSet<Visit> _seen = [];
     private readonly Dictionary<object, object> _partners = new(ReferenceEqualityComparer.Instance);
 
@@ -30,9 +33,17 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         /// <summary>As <see cref="State"/>, and two references to one mutable object must still lead to one object.</summary>
         MutableState,
 
-        /// <summary>The fields that no attribute excludes from serialization.</summary>
+        /// <summary>As <see cref="StateWithSetters"/>, without the fields that an attribute excludes from serialization.</summary>
+        MachineState,
+
+        /// <summary>The fields that no attribute excludes from serialization, and comparers other than the default.</summary>
+        Value,
+
+        /// <summary>The fields without an attribute that may exclude them. Stored hashes depend on it, so it must never change.</summary>
         Operation,
     }
+
+    private bool IsState => scope is not (Scope.Value or Scope.Operation);
 
     /// <returns>The name of a member that differs; null if there is none.</returns>
     public static string? FindDifference(object? left, object? right, Scope scope) =>
@@ -42,12 +53,12 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     public static IEnumerable<Mismatch> FindMismatches(object? value, object? copy, Scope scope = Scope.Operation)
     {
         var comparison = new ObjectComparison(scope);
-        comparison._pending.Push((value, copy, null));
+        comparison._pending.Push((value, copy, null, null));
         while (comparison._pending.TryPop(out var next))
         {
             var isSplit = comparison.IsSplit(next.Left, next.Right);
-            if (isSplit || !comparison.Matches(next.Left, next.Right, next.Field))
-                yield return new Mismatch(next.Left, next.Right, next.Field, isSplit);
+            if (isSplit || !comparison.Matches(next.Left, next.Right, next.Field, next.Owner))
+                yield return new Mismatch(next.Left, next.Right, next.Field, isSplit) { Owner = next.Owner };
         }
     }
 
@@ -61,46 +72,64 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     {
         if (ObjectShape.Of(field.FieldType).IsLazy || field.IsDefined(typeof(NonSerializedAttribute)))
             return true;
-        return scope == Scope.Operation && field.DeclaringType!.GetMember(NameOf(field)).Append(field).SelectMany(m => m.CustomAttributes)
-            .Any(attribute => attribute.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal));
+        return scope is Scope.MachineState or Scope.Value or Scope.Operation
+            && field.DeclaringType!.GetMember(NameOf(field)).Append(field).Any(member =>
+                member.CustomAttributes.Any(attribute => attribute.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal))
+                && (scope == Scope.Operation
+                    || member.GetCustomAttribute<JsonIgnoreAttribute>() is null or { Condition: JsonIgnoreCondition.Always }));
     }
 
     /// <summary>Whether its own Equals compares its content.</summary>
     public static bool IsScalar(object value) => value.GetType().IsPrimitive
         || value is string or Enum or decimal or DateTime or Uri or ISurrogated or Type or Google.Protobuf.IMessage;
 
+    private static bool IsMemory(Type type) => ObjectShape.Is(type, typeof(Memory<>)) || ObjectShape.Is(type, typeof(ReadOnlyMemory<>));
+
+    private static JsonElement? AsJson(object value) => value switch
+    {
+        JsonElement { ValueKind: not JsonValueKind.Undefined } element => element,
+        JsonDocument document => document.RootElement,
+        JsonNode node => JsonSerializer.SerializeToElement(node),
+        _ => null,
+    };
+
     /// <summary>Whether one mutable object has become two, so that a change in place would reach only one of them.</summary>
     private bool IsSplit(object? left, object? right) => left is not (null or ValueType or string) && HasIdentity(left)
         && right is not null && !_partners.TryAdd(left, right) && _partners[left] != right && !ObjectCopy.IsImmutable(left);
 
     private bool HasIdentity(object value) => scope == Scope.MutableState
-        || (scope == Scope.StateWithSetters && ObjectShape.Of(value.GetType()) is { IsCollection: false, IsReadOnly: false });
+        || (scope is Scope.StateWithSetters or Scope.MachineState
+            && ObjectShape.Of(value.GetType()) is { IsCollection: false, IsReadOnly: false });
 
     /// <summary>Compares two objects, and queues their parts.</summary>
-    private bool Matches(object? left, object? right, FieldInfo? field)
+    private bool Matches(object? left, object? right, FieldInfo? field, object? owner)
     {
         if (left is null || right is null || ReferenceEquals(left, right))
             return ReferenceEquals(left, right);
         (left, right) = (CollectionComparison.Unwrap(left), CollectionComparison.Unwrap(right));
         var (type, shape) = (left.GetType(), ObjectShape.Of(left.GetType()));
-        if (scope != Scope.Operation && left is DateTime time && right is DateTime otherTime && time.Kind != otherTime.Kind)
+        if (IsState && left is DateTime time && right is DateTime otherTime && time.Kind != otherTime.Kind)
             return false;
         if (IsScalar(left))
             return left.Equals(right);
+        if (scope is Scope.MachineState or Scope.Value && AsJson(left) is { } json)
+            return AsJson(right) is { } otherJson && JsonElement.DeepEquals(json, otherJson);
         if (left is ReadOnlyMemory<byte> memory && right is ReadOnlyMemory<byte> otherMemory)
             return memory.Span.SequenceEqual(otherMemory.Span);
+        if (scope != Scope.Operation && type == right.GetType() && IsMemory(type) && type.GetMethod(nameof(Memory<>.ToArray)) is { } items)
+            return Matches(items.Invoke(left, null), items.Invoke(right, null), field, owner);
         if (!type.IsValueType && !_seen.Add(new Visit(left, right)))
             return true;
         if (shape.IsLazy && type == right.GetType())
         {
             if (ObjectCopy.MutableValueOfLazy(left) is { } value)
-                _pending.Push((value, type.GetProperty(nameof(Lazy<>.Value))!.GetValue(right), field));
+                _pending.Push((value, type.GetProperty(nameof(Lazy<>.Value))!.GetValue(right), field, owner));
             return true;
         }
 
         if (type != right.GetType() && IsWrapper(left) && ObjectShape.Of(right.GetType()).IsCollection)
-            return ItemsMatch(left, right, field);
-        if (shape.IsCollection && !(ObjectShape.Of(right.GetType()).IsCollection && ItemsMatch(left, right, field)))
+            return ItemsMatch(left, right, field, owner);
+        if (shape.IsCollection && !(ObjectShape.Of(right.GetType()).IsCollection && ItemsMatch(left, right, field, owner)))
             return false;
 
         // A member that is declared as an interface is read back as any collection.
@@ -110,32 +139,33 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
             return left.ToString() == right.ToString();
 
         // What cannot be compared may be lost. That costs a state only its snapshots, but an operation would be refused.
-        if (shape.IsHandle || (shape.HasFinalizer && scope == Scope.Operation))
-            return scope == Scope.Operation;
+        if (shape.IsHandle || (shape.HasFinalizer && !IsState))
+            return !IsState;
 
         // The inner structure of another library's collection depends on its history.
         if (shape.IsOpaque || (type.IsGenericType && left is IEnumerable && left.Equals(right)))
             return true;
         foreach (var part in FieldsOf(shape, scope))
-            _pending.Push((part.GetValue(left), part.GetValue(right), type.IsValueType ? field ?? part : part));
+            _pending.Push((part.GetValue(left), part.GetValue(right), type.IsValueType ? field ?? part : part, right));
         return true;
     }
 
     /// <summary>Whether it only presents the items of another collection. A state may rely on the methods of its own wrapper.</summary>
     private bool IsWrapper(object value) => ObjectShape.Is(value.GetType(), typeof(ArraySegment<>))
-        || (scope == Scope.Operation && value is IEnumerable && ObjectShape.Of(value.GetType()).Fields is [var only]
+        || (!IsState && value is IEnumerable && ObjectShape.Of(value.GetType()).Fields is [var only]
             && only.GetValue(value) is IEnumerable);
 
-    private bool ItemsMatch(object left, object right, FieldInfo? field)
+    private bool ItemsMatch(object left, object right, FieldInfo? field, object? owner)
     {
         if (left is byte[] bytes && right is byte[] otherBytes)
             return bytes.AsSpan().SequenceEqual(otherBytes);
         var areMaps = left is IDictionary && right is IDictionary;
         var (keys, otherKeys) = (KeysOf(left), KeysOf(right));
-        if (keys.Count != otherKeys.Count || (scope != Scope.Operation && !CollectionComparison.BehaveAlike(left, right, field)))
+        if (keys.Count != otherKeys.Count || (IsState && !CollectionComparison.BehaveAlike(left, right, field))
+            || (scope == Scope.Value && !CollectionComparison.KeepsComparer(left, right, field)))
             return false;
         var isOrdered = ObjectShape.Of(left.GetType()).IsOrdered || ObjectShape.Is(left.GetType(), typeof(ArraySegment<>))
-            || (scope != Scope.Operation && CollectionComparison.IsSorted(left));
+            || (IsState && CollectionComparison.IsSorted(left));
         var partners = isOrdered ? null : CollectionComparison.Pair(keys, otherKeys, scope);
         Push(keys, otherKeys);
         if (left is IDictionary map && right is IDictionary otherMap)
@@ -147,12 +177,15 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         void Push(List<object?> items, List<object?> others)
         {
             for (var i = 0; i < items.Count; i++)
-                _pending.Push((items[i], others[partners?[i] ?? i], field));
+                _pending.Push((items[i], others[partners?[i] ?? i], field, owner));
         }
     }
 
     internal sealed record Mismatch(object? Part, object? Copy, FieldInfo? Field, bool IsSplit)
     {
+        /// <summary>The object in the copy that has the field.</summary>
+        public object? Owner { get; init; }
+
         public string Member => IsSplit ? $"the identity of an object that {Name} shares with another reference" : Name;
 
         /// <summary>Whether it is in a private field that can be filled later.</summary>
@@ -160,7 +193,9 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
             && !Array.Exists(Field.DeclaringType!.GetProperties(), property => property.Name == NameOf(Field))
             && !(Field.IsInitOnly && (Field.FieldType.IsValueType || Field.FieldType == typeof(string)));
 
-        private string Name => Field is null ? "the value" : $"{Field.DeclaringType!.Name}.{NameOf(Field)}";
+        private string Name => Field is null || ObjectShape.Is(Field.DeclaringType!, typeof(StrongBox<>))
+            ? "the value"
+            : $"{Field.DeclaringType!.Name}.{NameOf(Field)}";
     }
 
     private readonly record struct Visit(object Left, object Right)

@@ -77,7 +77,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     {
         adapters.Check(operation);
         var written = wiring.OperationChecks.Inspect(operation, wiring.Write(operation), out var loss);
-        return (written, loss is { IsCertain: true } ? loss.Reason : null);
+        return (written, loss);
     }
 
     public IReadOnlyList<string> KeysOf(object operation) => [.. actor.KeysOf(operation)];

@@ -36,14 +36,25 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
     /// its next event.
     /// </summary>
     /// <returns>Whether the event gets tags.</returns>
+    /// <exception cref="ArgumentException">A recovery would not read the same event.</exception>
     public bool Rehearse(object row)
     {
         var adapted = AdapterOf(row).ToJournal(row);
         var payload = adapted is Tagged tagged ? tagged.Payload : adapted;
         _journalSerializer ??= system.Settings.Config.GetString($"{JournalOf(actor, system.Settings.Config)}.serializer") ?? "";
         var serializer = system.Serialization.FindSerializerFor(payload, _journalSerializer);
-        Akka.Serialization.Serialization.WithTransport(system, () => serializer.ToBinary(payload));
+
+        // The serializer of this library checks what it writes.
+        if (serializer is IStrictSerializer)
+            Write(payload);
+        else if (OperationChecks.Of(system).FindLoss(payload, RoundTrip(payload), RoundTrip) is { } loss)
+            throw new ArgumentException(loss);
         return adapted is Tagged;
+
+        byte[] Write(object value) => Akka.Serialization.Serialization.WithTransport(system, () => serializer.ToBinary(value));
+
+        object RoundTrip(object value) => system.Serialization.Deserialize(Write(value), serializer.Identifier,
+            Akka.Serialization.Serialization.ManifestFor(serializer, value));
     }
 
     public bool AddsTags(object stored) => ApplicationCode.TryGet(() => AdapterOf(stored).ToJournal(stored) is Tagged);

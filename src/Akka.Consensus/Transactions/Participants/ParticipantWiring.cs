@@ -103,6 +103,7 @@ internal static class Operations
     {
         var serializer = system.Serialization.FindSerializerFor(operation);
         return new Operation(serializer.Identifier, Akka.Serialization.Serialization.ManifestFor(serializer, operation),
-            new Value(RefusingSerializer.ForWire(() => serializer.ToBinary(operation))));
+            new Value(RefusingSerializer.ForWire(
+                () => serializer is IStrictSerializer strict ? strict.WriteUnchecked(operation) : serializer.ToBinary(operation))));
     }
 }

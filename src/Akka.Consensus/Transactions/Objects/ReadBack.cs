@@ -1,0 +1,78 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Akka.Util;
+using static Akka.Consensus.Transactions.ObjectComparison;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Decides whether a value has survived a serializer, by comparing it with what was read back.</summary>
+internal static class ReadBack
+{
+    /// <param name="value">The original.</param>
+    /// <param name="copy">What was read back. Its caches may be filled.</param>
+    /// <param name="again">
+    /// Makes another round trip, if code of the application may round a value on purpose. A difference is then accepted if no member is
+    /// left empty, and the next round trip changes nothing more. Null if the copy must be exact.
+    /// </param>
+    /// <param name="scope">What counts as content.</param>
+    /// <param name="unread">Fields that the serializer does not read, so that a difference in them is no rounding.</param>
+    /// <returns>The member that differs, with the remedy; null if nothing is lost.</returns>
+    public static string? FindLoss(object? value, object? copy, Func<object, object?>? again, Scope scope = Scope.Value,
+        IReadOnlySet<FieldInfo>? unread = null)
+    {
+        // An actor reference is read back as whatever its path resolves to.
+        var mismatches = FindMismatches(value, copy, scope).Where(mismatch => mismatch is not { Part: ISurrogated, Copy: ISurrogated });
+        if (mismatches.ToList() is not [_, ..] first)
+            return null;
+
+        // A cache differs either before or after it is filled in the copy. Data differs both times.
+        var before = first.Select(KeyOf).ToHashSet();
+        foreach (var owner in first.Select(mismatch => mismatch.Owner).OfType<object>().Distinct(ReferenceEqualityComparer.Instance))
+            MemberUsage.FillCaches(owner!);
+        var lasting = mismatches.Where(mismatch => before.Contains(KeyOf(mismatch))).ToList();
+        if (lasting is [])
+            return null;
+        if (lasting.Select(FindChangedMeaning).FirstOrDefault(problem => problem is not null) is { } changed)
+            return changed;
+        if (again is null || copy is null)
+            return DescribeLost(lasting[0].Member);
+        var lost = lasting.Find(mismatch => mismatch.Field is { } field && unread?.Contains(field) == true)?.Member
+            ?? new MemberUsage(value).FindDroppedIn(new MemberUsage(copy, fillsCaches: true));
+        return lost is null ? FindLoss(copy, again(copy), again: null) : DescribeLost(lost);
+    }
+
+    /// <summary>The whole message for a problem of a type; null for none.</summary>
+    [return: NotNullIfNotNull(nameof(problem))]
+    public static string? Describe(Type type, string? problem) =>
+        problem is null ? null : $"{type.Name} does not survive serialization. {problem}";
+
+    public static string DescribeLost(string member) => $"The content of {member} is lost. Use a public property with a public setter or "
+        + "a constructor parameter, or mark a cache with [NonSerialized].";
+
+    private static (object?, object?) KeyOf(Mismatch mismatch) =>
+        (mismatch.Field, mismatch.Part is ValueType ? mismatch.Part : RuntimeHelpers.GetHashCode(mismatch.Part));
+
+    private static string? FindChangedMeaning(Mismatch mismatch) => mismatch switch
+    {
+        { IsSplit: true } => $"JSON does not keep {mismatch.Member}. Refer to the object by an id, or replace its setters with init.",
+        { Part: not (null or JsonElement or JsonNode), Copy: JsonElement or JsonNode } =>
+            $"The {mismatch.Part.GetType().Name} in {mismatch.Member} is read back as raw JSON. Declare its exact type, or JsonElement.",
+        { Part: string text, Copy: string read } when text.Length == read.Length && read.Contains('\uFFFD', StringComparison.Ordinal) =>
+            $"The text in {mismatch.Member} is not valid UTF-16. Do not cut a string within a surrogate pair.",
+        { Part: IEnumerable part, Copy: IEnumerable copy } when !CollectionComparison.KeepsComparer(part, copy, mismatch.Field) =>
+            $"The comparer of {mismatch.Member} is lost. Use the default comparer with normalized keys, or set the comparer in the "
+            + "constructor of the type that has the collection.",
+        { Part: { } part, Copy: { } copy } when part.GetType() != copy.GetType() && HasMeaningfulClass(part) =>
+            $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Declare the exact type, or register "
+            + "the subclass with the serializer, as with [JsonDerivedType] and a discriminator.",
+        _ => null,
+    };
+
+    // Serializers choose their own classes for collections, numbers and actor references.
+    private static bool HasMeaningfulClass(object part) =>
+        part is not (IEnumerable or Enum) && !MemberUsage.IsOfLibrary(part.GetType()) && !ObjectShape.Of(part.GetType()).IsOpaque;
+}

@@ -1,0 +1,235 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Replication;
+using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions;
+using CsCheck;
+using Xunit;
+using static Akka.Consensus.Tests.Serialization.DrawnValues;
+
+namespace Akka.Consensus.Tests.Serialization;
+
+/// <summary>A value comes back equal or is refused, wherever the library writes it as JSON.</summary>
+public sealed class CheckedJsonSpec
+{
+    private static readonly JsonSerializerOptions WithFields = new() { IncludeFields = true };
+
+    public enum Use
+    {
+        MapValue,
+        Command,
+        Answer,
+        State,
+        Message,
+    }
+
+    public static TheoryData<Use> Uses => [.. Enum.GetValues<Use>()];
+
+    [Theory]
+    [MemberData(nameof(Uses))]
+    public async Task A_sound_value_should_never_be_refused(Use use)
+    {
+        foreach (var kept in Kept)
+            await kept.VisitAsync(new Writing(use));
+        await AnyOf(Kept).SelectMany(Nested).SampleSeededAsync(drawn => drawn.VisitAsync(new Writing(use)), iter: 100);
+    }
+
+    [Theory]
+    [MemberData(nameof(Uses))]
+    public async Task A_lossy_value_should_always_be_refused_with_its_member(Use use)
+    {
+        foreach (var (value, words, _) in Lost)
+            await AssertRefusedAsync(value, words);
+        await AnyOf(Lost).SelectMany(lost => Nested(lost.Value).Select(drawn => (drawn, lost.Words)))
+            .SampleSeededAsync(each => AssertRefusedAsync(each.drawn, each.Words), iter: 100);
+
+        async Task AssertRefusedAsync(Drawn value, string words) =>
+            Assert.Matches(words, (await Record.ExceptionAsync(() => value.VisitAsync(new Writing(use))))?.Message ?? $"{value} passed");
+    }
+
+    [Fact]
+    public async Task A_lossy_type_should_be_refused_before_any_value_shows_it()
+    {
+        foreach (var (value, words, _) in Lost.Where(lost => lost.IsOfType))
+            Assert.Matches(words, (await Record.ExceptionAsync(() => value.VisitAsync(new WritingNothing())))?.Message);
+    }
+
+    [Fact]
+    public void A_type_that_is_proven_sound_should_not_be_read_back()
+    {
+        var json = new CheckedJson(WithFields);
+        var value = new Counted((1, 2.5m), [new Payment(1)], ImmutableDictionary<string, Shape>.Empty.Add("a", new Circle(1)));
+
+        json.Write(value, out var ofValue);
+        json.WriteState(value, out var ofState);
+
+        Assert.Equal((null, null, 1), (ofValue, ofState, Counted.Created));
+    }
+
+    [Fact]
+    public void Options_that_drop_data_should_be_noticed()
+    {
+        var withoutNulls = new JsonSerializerOptions { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+
+        Assert.Contains("Titled.Title", LossOf(new Titled { Title = null }, withoutNulls), StringComparison.Ordinal);
+        Assert.NotNull(LossOf(new Dictionary<string, int> { ["Key"] = 1 }, new() { DictionaryKeyPolicy = JsonNamingPolicy.CamelCase }));
+        Assert.Contains("cannot be read", LossOf(new Circle(1), JsonSerializerOptions.Strict), StringComparison.Ordinal);
+        Assert.Null(LossOf(new Titled(), withoutNulls));
+        Assert.Null(LossOf(new Circle(1), JsonSerializerOptions.Web));
+    }
+
+    [Fact]
+    public async Task The_caller_should_learn_whether_a_command_with_a_lossy_answer_was_applied()
+    {
+        var (byType, byValue) = (new Loopback(new Answering<Price>(new(1))), new Loopback(new Answering<Payment>(new Voucher(1, 9))));
+
+        await Assert.ThrowsAsync<NotSupportedException>(() => byType.Get<int, Price>("a").ApplyAsync(1));
+        var late = await Assert.ThrowsAsync<InvalidOperationException>(() => byValue.Get<int, Payment>("a").ApplyAsync(1));
+
+        Assert.Contains("has applied the command", late.Message, StringComparison.Ordinal);
+        Assert.Equal(("0", "1"), (byType.State, byValue.State));
+
+        // A client of an earlier release sends it anyway, and the voters of that release keep its effect.
+        var answer = await byType.ApplyAsync("a", "1"u8.ToArray());
+        Assert.Equal("1", byType.State);
+        Assert.ThrowsAny<JsonException>(() => JsonSerializer.Deserialize<Price>(answer.Span));
+    }
+
+    [Fact]
+    public async Task An_answer_that_is_declared_as_object_should_be_read_as_its_own_type() =>
+        Assert.Equal(new Payment(1), await new Loopback(new Answering<object>(new Payment(1))).Get<int, Payment>("a").ApplyAsync(1));
+
+    [Fact]
+    public void Only_a_state_should_be_refused_for_what_later_changes_would_show()
+    {
+        var shared = new Settable<int> { Value = 1 };
+
+        AssertOnlyStateIsRefused(new[] { shared, shared }, "identity");
+        AssertOnlyStateIsRefused(new Positional<ICollection<int>>(new HashSet<int> { 1 }), "Value");
+        AssertOnlyStateIsRefused<object>(1, "raw JSON");
+
+        static void AssertOnlyStateIsRefused<T>(T value, string words)
+        {
+            StateMachineJson.Instance.Write(value);
+            Assert.Matches(words, Assert.Throws<InvalidOperationException>(() => Save(value)).Message);
+        }
+    }
+
+    [Fact]
+    public void A_large_state_should_be_checked_at_each_save()
+    {
+        IReplicatedStateMachine machine = new Hiding();
+        machine.Save();
+
+        machine.Apply("\"gift\""u8.ToArray());
+
+        Assert.Matches("Hidden.Used", Assert.Throws<InvalidOperationException>(() => machine.Save()).Message);
+    }
+
+    private static Gen<T> AnyOf<T>(T[] items) => Gen.Int[0, items.Length - 1].Select(index => items[index]);
+
+    private static string? LossOf(object value, JsonSerializerOptions options)
+    {
+        new CheckedJson(options).Write(value, out var loss);
+        return loss;
+    }
+
+    private static ReadOnlyMemory<byte> Save<T>(T state) => ((IReplicatedStateMachine)new Holding<T>(state)).Save();
+
+    public class RecordingMap : DispatchProxy
+    {
+        public ReadOnlyMemory<byte> Written { get; private set; }
+
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            Written = args!.OfType<ReadOnlyMemory<byte>>().Single();
+            return Task.FromResult(1L);
+        }
+    }
+
+    private sealed record Counted((int, decimal) Pair, IReadOnlyList<Payment> Payments, ImmutableDictionary<string, Shape> Shapes)
+    {
+        public static int Created { get; private set; }
+
+        [JsonIgnore]
+        public int Number { get; } = ++Created;
+    }
+
+    private sealed record Titled
+    {
+        public string? Title { get; init; } = "none";
+    }
+
+    private sealed class Writing(Use use) : IDrawnVisitor
+    {
+        public async Task VisitAsync<T>(T value)
+        {
+            var plain = JsonSerializer.SerializeToUtf8Bytes(value, WithFields);
+            switch (use)
+            {
+                case Use.MapValue:
+                    var map = DispatchProxy.Create<IReplicatedMap, RecordingMap>();
+                    await new TypedMap<T>(map).PutAsync("key", value);
+                    Assert.Equal(plain, ((RecordingMap)map).Written.ToArray());
+                    break;
+                case Use.Command:
+                    await new Loopback(new Holding<T>(default!)).Get<T, int>("a").ApplyAsync(value);
+                    break;
+                case Use.Answer:
+                    await new Loopback(new Answering<T>(value)).Get<int, T>("a").QueryAsync(1);
+                    break;
+                case Use.State:
+                    Assert.Equal(plain, Save(value).ToArray());
+                    break;
+                default:
+                    // An operation also gets the comparison that the application's own serializers get.
+                    var message = new Positional<T>(value);
+                    if ((LossOf(message, JsonSerializerOptions.Default) ?? ReadBack.FindLoss(message, Again(message), Again)) is { } loss)
+                        throw new ArgumentException(loss);
+                    break;
+            }
+
+            static object? Again(object read) => JsonSerializer.Deserialize<Positional<T>>(JsonSerializer.Serialize(read));
+        }
+    }
+
+    private sealed class WritingNothing : IDrawnVisitor
+    {
+        public Task VisitAsync<T>(T value) => new Writing(Use.MapValue).VisitAsync(new List<T>());
+    }
+
+    private sealed class Holding<T>(T initial) : ReplicatedStateMachine<T, T, int>(initial)
+    {
+        protected override (T, int) Apply(T state, T command) => (command, 0);
+    }
+
+    private sealed class Answering<T>(T answer) : ReplicatedStateMachine<int, int, T>(0)
+    {
+        protected override (int, T) Apply(int state, int command) => (state + command, answer);
+    }
+
+    private sealed class Hiding() : ReplicatedStateMachine<(Hidden Till, string Text), string, int>((new(0), new('x', 5 << 20)))
+    {
+        protected override ((Hidden Till, string Text) State, int Answer) Apply((Hidden Till, string Text) state, string command) =>
+            ((state.Till with { Used = [command] }, state.Text), 0);
+    }
+
+    private sealed class Loopback(IReplicatedStateMachine machine) : IReplicatedStateMachines
+    {
+        public CausalToken Seen => default;
+
+        public string State => System.Text.Encoding.UTF8.GetString(machine.Save().Span);
+
+        public StateMachineClient<TCommand, TAnswer> Get<TCommand, TAnswer>(string name, IStateMachineSerializer? serializer = null) =>
+            new(this, name, serializer);
+
+        public Task<ReadOnlyMemory<byte>> ApplyAsync(string name, ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
+            CancellationToken cancellationToken = default) => Task.FromResult(machine.Apply(command));
+
+        public Task<ReadOnlyMemory<byte>> QueryAsync(string name, ReadOnlyMemory<byte> query, Consistency consistency = default,
+            TimeSpan? timeout = null, CancellationToken cancellationToken = default) => Task.FromResult(machine.Query(query));
+    }
+}
