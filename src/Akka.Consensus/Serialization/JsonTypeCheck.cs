@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Serialization;
@@ -36,9 +37,9 @@ internal sealed class JsonTypeCheck
         };
         try
         {
-            Problem = Inspect(type, "the value");
+            Problem = Inspect(type, new Place("the value", MayBeRepaired: false));
         }
-        catch (Exception unsupported) when (unsupported is NotSupportedException or InvalidOperationException or ArgumentException)
+        catch (Exception unsupported) when (!ProcessFailure.Is(unsupported))
         {
             IsUndecided = true; // a value that has such a part fails with the serializer's own message
         }
@@ -56,6 +57,8 @@ internal sealed class JsonTypeCheck
     /// <summary>The public fields and automatic properties that the serializer does not set.</summary>
     public HashSet<FieldInfo> Unread { get; } = [];
 
+    public static bool IsStack(Type type) => Array.Exists(Stacks, stack => ObjectShape.Is(type, stack));
+
     private static bool IsRestored(JsonPropertyInfo property) => property.Set is not null || property.AssociatedParameter is not null;
 
     private static string NameOf(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
@@ -66,10 +69,8 @@ internal sealed class JsonTypeCheck
     private static bool IsPlain(JsonPropertyInfo property) => property.AttributeProvider is FieldInfo
         || (property.AttributeProvider is PropertyInfo declared && Array.TrueForAll(declared.GetAccessors(nonPublic: true), IsGenerated));
 
-    private static bool IsStack(Type type) => Array.Exists(Stacks, stack => ObjectShape.Is(type, stack));
-
     /// <summary>Finds a field that is meant to hold data, and is empty after each read. Any other may be a constant or a cache.</summary>
-    private static string? FindLostField(JsonTypeInfo info, List<FieldInfo> unread, bool isEmpty, string member)
+    private static string? FindLostField(JsonTypeInfo info, List<FieldInfo> unread, bool isEmpty, Place place)
     {
         if (ApplicationCode.TryGet(() => info.CreateObject?.Invoke()) is not { } blank)
             return null;
@@ -78,7 +79,7 @@ internal sealed class JsonTypeCheck
         if (lost is null)
             return null;
         return type.IsValueType && isEmpty
-            ? $"The struct {type.Name} in {member} is read back empty. Use a record struct, [JsonConstructor] or a JsonConverter."
+            ? $"The struct {type.Name} in {place.Member} is read back empty. Use a record struct, [JsonConstructor] or a JsonConverter."
             : ReadBack.DescribeLost($"{type.Name}.{ObjectComparison.NameOf(lost)}");
 
         bool IsData(FieldInfo field)
@@ -86,11 +87,11 @@ internal sealed class JsonTypeCheck
             var isVisible = field.IsPublic || info.Properties.Any(property => NameOf(property) == ObjectComparison.NameOf(field));
             var canChange = !field.IsInitOnly
                 || (!field.FieldType.IsArray && ObjectShape.Of(field.FieldType) is { IsCollection: true, IsReadOnly: false });
-            return (type.IsValueType && isEmpty) || (isVisible && canChange);
+            return (type.IsValueType && isEmpty) || (isVisible && canChange && !place.MayBeRepaired);
         }
     }
 
-    private string? Inspect(Type declared, string member)
+    private string? Inspect(Type declared, Place place)
     {
         var type = Nullable.GetUnderlyingType(declared) ?? declared;
         IsUndecided |= _seen.Count == MaxTypes || type == typeof(object);
@@ -100,11 +101,11 @@ internal sealed class JsonTypeCheck
         if (IsCustom(info.Converter) || info.Kind == JsonTypeInfoKind.None)
             return null;
         IsUndecided |= info is not { NumberHandling: null, UnmappedMemberHandling: null };
-        var problem = info.ElementType is null ? InspectObject(info, member) : InspectCollection(info, member);
+        var problem = info.ElementType is null ? InspectObject(info, place) : InspectCollection(info, place);
         foreach (var derived in info.PolymorphismOptions?.DerivedTypes ?? [])
         {
             IsUndecided |= derived.TypeDiscriminator is null;
-            problem ??= Inspect(derived.DerivedType, member);
+            problem ??= Inspect(derived.DerivedType, place);
         }
 
         return problem;
@@ -117,10 +118,10 @@ internal sealed class JsonTypeCheck
         return IsUndecided = HasConverter = true;
     }
 
-    private string? InspectCollection(JsonTypeInfo info, string member)
+    private string? InspectCollection(JsonTypeInfo info, Place place)
     {
-        if (IsStack(info.Type))
-            return $"The stack in {member} is read back in reverse order. Use a list.";
+        if (IsStack(info.Type) && !place.MayBeRepaired)
+            return ReadBack.DescribeReversed(place.Member);
         try
         {
             if (info.PolymorphismOptions is null)
@@ -128,32 +129,38 @@ internal sealed class JsonTypeCheck
         }
         catch (NotSupportedException)
         {
-            return $"The {info.Type.Name} in {member} cannot be read. Use an array, a list, a HashSet, a Dictionary or an immutable "
-                + "collection.";
+            return $"The {info.Type.Name} in {place.Member} cannot be read. Use an array, a list, a HashSet, a Dictionary or an "
+                + "immutable collection.";
         }
 
         IsUndecided |= !info.Type.IsArray && !MemberUsage.IsOfLibrary(info.Type);
-        return (info.KeyType is { } key ? Inspect(key, member) : null) ?? Inspect(info.ElementType!, member);
+        return (info.KeyType is { } key ? Inspect(key, place) : null) ?? Inspect(info.ElementType!, place);
     }
 
-    private string? InspectObject(JsonTypeInfo info, string member)
+    private string? InspectObject(JsonTypeInfo info, Place place)
     {
         var type = info.Type;
         if (type.IsAbstract && info.CreateObject is null)
         {
             return info.PolymorphismOptions is null
-                ? $"The abstract type {type.Name} in {member} cannot be read. Add [JsonDerivedType] with a discriminator to it."
+                ? $"The abstract type {type.Name} in {place.Member} cannot be read. Add [JsonDerivedType] with a discriminator to it."
                 : null;
         }
 
         var bound = info.Properties.Count(property => property.AssociatedParameter is { IsMemberInitializer: false });
         if (info.CreateObject is null && (info.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length != bound)
-            return $"{type.Name} has no usable constructor. Mark one whose parameters match its properties with [JsonConstructor].";
+        {
+            IsUndecided = true; // it may serve only as the base of its derived types
+            return info.PolymorphismOptions is null
+                ? $"{type.Name} has no usable constructor. Mark one whose parameters match its properties with [JsonConstructor]."
+                : null;
+        }
 
         // Only the constructor of a positional record is known to store its arguments. Other code may compute or repair any member.
         var restored = info.Properties.Where(IsRestored).ToList();
         var handling = info.PreferredPropertyObjectCreationHandling ?? _options.PreferredObjectCreationHandling;
-        var runsCode = (bound > 0 && !type.GetMethods().Any(method => method.Name == "Deconstruct" && IsGenerated(method)))
+        var positional = type.GetMethods().Where(method => method.Name == "Deconstruct" && IsGenerated(method));
+        var runsCode = (bound > 0 && !positional.Any(method => method.GetParameters().Length == bound))
             || info is not { OnDeserializing: null, OnDeserialized: null } || !restored.TrueForAll(IsPlain)
             || info.Properties.Any(property => (property.ObjectCreationHandling ?? handling) == JsonObjectCreationHandling.Populate);
         var others = ObjectComparison.FieldsOf(ObjectShape.Of(type), ObjectComparison.Scope.Value)
@@ -161,14 +168,17 @@ internal sealed class JsonTypeCheck
             .ToList();
         Unread.UnionWith(others.Where(field => field.IsPublic || field.Name.EndsWith("BackingField", StringComparison.Ordinal)));
         IsUndecided |= runsCode || others.Count > 0;
-        var problem = runsCode || others.Count == 0 ? null : FindLostField(info, others, isEmpty: restored.Count == 0, member);
+        var problem = runsCode || others.Count == 0 ? null : FindLostField(info, others, isEmpty: restored.Count == 0, place);
         foreach (var property in restored.Where(property => property.Get is not null))
         {
             IsUndecided |= property is not { ShouldSerialize: null, NumberHandling: null, IsExtensionData: false };
-            if (!IsCustom(property.CustomConverter) && !(runsCode && IsStack(property.PropertyType)))
-                problem ??= Inspect(property.PropertyType, $"{type.Name}.{NameOf(property)}");
+            if (!IsCustom(property.CustomConverter))
+                problem ??= Inspect(property.PropertyType, new Place($"{type.Name}.{NameOf(property)}", place.MayBeRepaired || runsCode));
         }
 
         return problem;
     }
+
+    /// <summary>Where a type is used, and whether code of an enclosing type runs after it is read.</summary>
+    private sealed record Place(string Member, bool MayBeRepaired);
 }

@@ -70,7 +70,8 @@ internal static class DrawnValues
         Drawn.Of(new Computed([1, 2])), Drawn.Of(new Coded(Code.Of("a"))), Drawn.Of(new Populated { Items = { 1 } }),
         Drawn.Of(new Included().At(3)), Drawn.Of(new Restacked(new([1, 2]))), Drawn.Of(new Queue<int>([1, 2])),
         Drawn.Of(new SortedSet<int> { 2, 1 }), Drawn.Of<ISet<string>>(new HashSet<string> { "a", "b" }), Drawn.Of(new Version(1, 2)),
-        Drawn.Of(Tuple.Create(1, "a")), Drawn.Of(new Node(1, new Node(2, null))),
+        Drawn.Of(Tuple.Create(1, "a")), Drawn.Of(new Node(1, new Node(2, null))), Drawn.Of(new Numbering([new(), new()])),
+        Drawn.Of<Animal>(new Dog()),
     ];
 
     /// <summary>Each with the words of its refusal, and whether its type alone shows the loss.</summary>
@@ -221,6 +222,21 @@ internal static class DrawnValues
     {
         public Stack<int> Steps { get; } = new(steps);
     }
+
+    public sealed class Numbering(Progress[] steps)
+    {
+        public Progress[] Steps { get; } = [.. steps.Select((_, index) => new Progress().At(index))];
+    }
+
+    [JsonDerivedType(typeof(Dog), "dog")]
+    public class Animal
+    {
+        protected Animal()
+        {
+        }
+    }
+
+    public sealed class Dog : Animal;
 
     public readonly struct Price(decimal amount)
     {

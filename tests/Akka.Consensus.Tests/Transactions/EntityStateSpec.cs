@@ -72,14 +72,14 @@ public sealed partial class EntityStateSpec(TransactionNode node) : EntitySpec(n
     }
 
     [Fact]
-    public async Task An_operation_that_loses_a_field_should_be_refused_only_by_ExecuteAsync()
+    public async Task An_operation_that_loses_a_field_should_be_refused_by_each_call()
     {
         await StartAsync(Sum);
         var operation = new Hidden().Plus(1);
 
-        Assert.Equal("done", await Actor.Ask<string>(operation, Patience));
+        Assert.Contains("is lost", await Actor.Ask<string>(operation, Patience), StringComparison.Ordinal);
         await Assert.ThrowsAsync<ArgumentException>(() => Node.Begin(new(), (Actor, operation)).ExecuteAsync(Patience));
-        Assert.IsType<Committed>(await Node.CommitAsync((Actor, operation)));
+        await Assert.ThrowsAsync<ArgumentException>(() => Node.CommitAsync((Actor, operation)));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
         Inspect(new Undo(new([1, 2])), out var ofStack);
 
         Assert.Contains("comparer of Tagging.Tags", ofSet, StringComparison.Ordinal);
-        Assert.Contains("Undo.Steps", ofStack, StringComparison.Ordinal);
+        Assert.Contains("stack in Undo.Steps", ofStack, StringComparison.Ordinal);
     }
 
     [Fact]

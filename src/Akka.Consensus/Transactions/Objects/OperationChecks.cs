@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Serialization;
 using static Akka.Consensus.Transactions.ApplicationCode;
 
 namespace Akka.Consensus.Transactions;

@@ -4,10 +4,11 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Akka.Consensus.Transactions;
 using Akka.Util;
 using static Akka.Consensus.Transactions.ObjectComparison;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Serialization;
 
 /// <summary>Decides whether a value has survived a serializer, by comparing it with what was read back.</summary>
 internal static class ReadBack
@@ -39,7 +40,11 @@ internal static class ReadBack
         if (lasting.Select(FindChangedMeaning).FirstOrDefault(problem => problem is not null) is { } changed)
             return changed;
         if (again is null || copy is null)
-            return DescribeLost(lasting[0].Member);
+        {
+            var isStack = lasting[0].Field is { FieldType: var type } && JsonTypeCheck.IsStack(type);
+            return isStack ? DescribeReversed(lasting[0].Member) : DescribeLost(lasting[0].Member);
+        }
+
         var lost = lasting.Find(mismatch => mismatch.Field is { } field && unread?.Contains(field) == true)?.Member
             ?? new MemberUsage(value).FindDroppedIn(new MemberUsage(copy, fillsCaches: true));
         return lost is null ? FindLoss(copy, again(copy), again: null) : DescribeLost(lost);
@@ -49,6 +54,8 @@ internal static class ReadBack
     [return: NotNullIfNotNull(nameof(problem))]
     public static string? Describe(Type type, string? problem) =>
         problem is null ? null : $"{type.Name} does not survive serialization. {problem}";
+
+    public static string DescribeReversed(string member) => $"The stack in {member} is read back in reverse order. Use a list.";
 
     public static string DescribeLost(string member) => $"The content of {member} is lost. Use a public property with a public setter or "
         + "a constructor parameter, or mark a cache with [NonSerialized].";
