@@ -5,7 +5,6 @@ using System.Text.Json.Serialization;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.Transactions;
 using CsCheck;
 using Xunit;
 using static Akka.Consensus.Tests.Serialization.DrawnValues;
