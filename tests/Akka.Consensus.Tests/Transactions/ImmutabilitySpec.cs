@@ -62,7 +62,7 @@ public sealed class ImmutabilitySpec
         (inner, containers) => containers.Aggregate(inner, (part, outer) =>
             outer.MakeGenericType(outer.GetGenericArguments() is [_] ? [part] : [typeof(string), part])));
 
-    private record Box<T>(T Value)
+    private sealed record Box<T>(T Value)
     {
         public T[] Computed => [Value];
     }

@@ -148,8 +148,8 @@ public interface IAtomicTransaction
     /// The answer may take a little longer.</param>
     /// <param name="cancellationToken">Stops waiting, but does not stop the transaction. To learn the outcome, call
     /// <see cref="IAtomicCommit.ResolveAsync"/> with <see cref="Begun"/>.</param>
-    /// <exception cref="ArgumentException">An operation loses data in the serializer of <c>WithJsonSerializer</c>, there are fewer voters
-    /// than the options require, or the timeout is zero or negative. Nothing was done.</exception>
+    /// <exception cref="ArgumentException">An operation loses data in its serializer, there are fewer voters than the options require, or
+    /// the timeout is zero or negative. Nothing was done.</exception>
     /// <exception cref="ConsensusUnavailableException">No voter is known, or none answers. Nothing was done.</exception>
     /// <exception cref="InvalidOperationException">The transaction has already run, has no participant, or has the id of another
     /// one.</exception>

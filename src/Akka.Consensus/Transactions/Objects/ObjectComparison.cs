@@ -188,11 +188,6 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 
         public string Member => IsSplit ? $"the identity of an object that {Name} shares with another reference" : Name;
 
-        /// <summary>Whether it is in a private field that can be filled later.</summary>
-        public bool MayBeCache => Field is { IsPublic: false }
-            && !Array.Exists(Field.DeclaringType!.GetProperties(), property => property.Name == NameOf(Field))
-            && !(Field.IsInitOnly && (Field.FieldType.IsValueType || Field.FieldType == typeof(string)));
-
         private string Name => Field is null || ObjectShape.Is(Field.DeclaringType!, typeof(StrongBox<>))
             ? "the value"
             : $"{Field.DeclaringType!.Name}.{NameOf(Field)}";

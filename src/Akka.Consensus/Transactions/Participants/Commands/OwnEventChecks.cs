@@ -1,4 +1,3 @@
-using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
