@@ -5,6 +5,7 @@ using Akka.Consensus.Cli;
 using Akka.Consensus.Client;
 using Akka.Consensus.Files;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Transactions;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
@@ -128,7 +129,7 @@ public sealed class RealCluster : IAsyncDisposable
     public async Task<Actor.ActorSystem> JoinAsync(Config further)
     {
         var voter = HoconFiles.Read(Path.Combine(FolderOf(Nodes[0]), NodeSettings.ConfigFileName));
-        var member = Actor.ActorSystem.Create(LocalCluster.SystemName, ConfigurationFactory.ParseString($$"""
+        var config = ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = OFF
               stdout-loglevel = OFF
@@ -142,7 +143,11 @@ public sealed class RealCluster : IAsyncDisposable
               }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
             }
-            """).WithFallback(further));
+            """).WithFallback(further);
+
+        // Its participants keep their votes in memory.
+        var member = Actor.ActorSystem.Create(LocalCluster.SystemName,
+            Actor.BootstrapSetup.Create().WithConfig(config).And(new TestKitSetup(movableJournal: () => null)));
         var peers = Consensus.Get(member).Peers;
 
         // Voters accept a participant only if it is a member. A new member depends on the node that admits it until all nodes know it.

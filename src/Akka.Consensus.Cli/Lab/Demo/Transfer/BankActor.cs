@@ -52,8 +52,9 @@ internal sealed class BankActor(string node, int number) : TransactionalActor<Bo
     {
         if (message is not StatementRequest request)
             return;
-        var statement = new Statement { Total = State.Balances.Values.Sum(), Count = State.Postings.Count };
-        statement.Postings.AddRange(State.Postings.Skip(request.From).Take(PostingsPerPage));
+        var (balances, postings) = ReadState(books => books);
+        var statement = new Statement { Total = balances.Values.Sum(), Count = postings.Count };
+        statement.Postings.AddRange(postings.Skip(request.From).Take(PostingsPerPage));
         Sender.Tell(statement);
     }
 }
