@@ -13,6 +13,8 @@ namespace Akka.Consensus.Serialization;
 /// <summary>What the declarations of a type and its members show about a round trip through System.Text.Json.</summary>
 internal sealed class JsonTypeCheck
 {
+    private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
     // A generic type can have members of ever new types.
     private const int MaxTypes = 200;
 
@@ -68,6 +70,29 @@ internal sealed class JsonTypeCheck
     /// <summary>Whether it is a field or an automatic property, so that no code of the application runs in its accessors.</summary>
     private static bool IsPlain(JsonPropertyInfo property) => property.AttributeProvider is FieldInfo
         || (property.AttributeProvider is PropertyInfo declared && Array.TrueForAll(declared.GetAccessors(nonPublic: true), IsGenerated));
+
+    private static Type? OwnerOf(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.DeclaringType;
+
+    private static bool IsStoredIn(JsonPropertyInfo property, FieldInfo field) =>
+        OwnerOf(property) == field.DeclaringType && NameOf(property) == ObjectComparison.NameOf(field);
+
+    /// <summary>
+    /// False if a positional record declares a property again, to validate or normalize it. A <c>with</c> expression skips that code, but
+    /// reading does not. Only the constructor's instructions show the difference.
+    /// </summary>
+    private static bool StoresArguments(List<JsonPropertyInfo> properties) => properties
+        .Where(property => property.AssociatedParameter is { IsMemberInitializer: false }).GroupBy(OwnerOf)
+        .All(own => own.Key?.GetConstructors(AnyInstance).Any(constructor => CountLeadingStores(constructor) >= own.Count()) == true);
+
+    private static int CountLeadingStores(ConstructorInfo constructor)
+    {
+        // Each is ldarg.0, then ldarg.1 to ldarg.3 or ldarg.s, then stfld with its token.
+        ReadOnlySpan<byte> code = constructor.GetMethodBody()?.GetILAsByteArray();
+        var count = 0;
+        for (; code is [0x02, >= 0x03 and <= 0x05, 0x7D, ..] or [0x02, 0x0E, _, 0x7D, ..]; count++)
+            code = code[(code[1] == 0x0E ? 8 : 7)..];
+        return count;
+    }
 
     /// <summary>Finds a field that is meant to hold data, and is empty after each read. Any other may be a constant or a cache.</summary>
     private static string? FindLostField(JsonTypeInfo info, List<FieldInfo> unread, bool isEmpty, Place place)
@@ -148,11 +173,13 @@ internal sealed class JsonTypeCheck
         }
 
         var bound = info.Properties.Count(property => property.AssociatedParameter is { IsMemberInitializer: false });
-        if (info.CreateObject is null && (info.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length != bound)
+        var parameters = (info.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters() ?? (type.IsValueType ? [] : null);
+        if (info.CreateObject is null && parameters?.Length != bound)
         {
             IsUndecided = true; // it may serve only as the base of its derived types
             return info.PolymorphismOptions is null
-                ? $"{type.Name} has no usable constructor. Mark one whose parameters match its properties with [JsonConstructor]."
+                ? $"{type.Name} has no usable constructor. Mark one whose parameters match its properties with [JsonConstructor], or add a "
+                    + "JsonConverter."
                 : null;
         }
 
@@ -163,11 +190,11 @@ internal sealed class JsonTypeCheck
         var runsCode = (bound > 0 && !positional.Any(method => method.GetParameters().Length == bound))
             || info is not { OnDeserializing: null, OnDeserialized: null } || !restored.TrueForAll(IsPlain)
             || info.Properties.Any(property => (property.ObjectCreationHandling ?? handling) == JsonObjectCreationHandling.Populate);
-        var others = ObjectComparison.FieldsOf(ObjectShape.Of(type), ObjectComparison.Scope.Value)
-            .Where(field => !restored.Exists(property => property.Get is not null && NameOf(property) == ObjectComparison.NameOf(field)))
+        var others = ObjectComparison.FieldsOf(ObjectShape.Of(type), ObjectComparison.Scope.MachineState)
+            .Where(field => !restored.Exists(property => property.Get is not null && IsStoredIn(property, field)))
             .ToList();
         Unread.UnionWith(others.Where(field => field.IsPublic || field.Name.EndsWith("BackingField", StringComparison.Ordinal)));
-        IsUndecided |= runsCode || others.Count > 0;
+        IsUndecided |= runsCode || others.Count > 0 || !StoresArguments(restored);
         var problem = runsCode || others.Count == 0 ? null : FindLostField(info, others, isEmpty: restored.Count == 0, place);
         foreach (var property in restored.Where(property => property.Get is not null))
         {

@@ -40,14 +40,13 @@ internal static class ReadBack
         if (lasting.Select(FindChangedMeaning).FirstOrDefault(problem => problem is not null) is { } changed)
             return changed;
         if (again is null || copy is null)
-        {
-            var isStack = lasting[0].Field is { FieldType: var type } && JsonTypeCheck.IsStack(type);
-            return isStack ? DescribeReversed(lasting[0].Member) : DescribeLost(lasting[0].Member);
-        }
-
+            return DescribeDifference(lasting[0]);
         var lost = lasting.Find(mismatch => mismatch.Field is { } field && unread?.Contains(field) == true)?.Member
             ?? new MemberUsage(value).FindDroppedIn(new MemberUsage(copy, fillsCaches: true));
-        return lost is null ? FindLoss(copy, again(copy), again: null) : DescribeLost(lost);
+        if (lost is null)
+            return FindLoss(copy, again(copy), again: null);
+        var reset = lasting.Find(mismatch => IsReset(mismatch) && NameOf(mismatch.Field!) == lost.Split('.')[^1]);
+        return reset is null ? DescribeLost(lost) : DescribeDifference(reset);
     }
 
     /// <summary>The whole message for a problem of a type; null for none.</summary>
@@ -58,7 +57,20 @@ internal static class ReadBack
     public static string DescribeReversed(string member) => $"The stack in {member} is read back in reverse order. Use a list.";
 
     public static string DescribeLost(string member) => $"The content of {member} is lost. Use a public property with a public setter or "
-        + "a constructor parameter, or mark a cache with [NonSerialized].";
+        + "a constructor parameter, or mark a cache with [field: NonSerialized].";
+
+    private static bool IsReset(Mismatch mismatch) =>
+        mismatch.Field is not null && MemberUsage.IsBlank(mismatch.Part) && !MemberUsage.IsBlank(mismatch.Copy);
+
+    private static string DescribeDifference(Mismatch mismatch) => mismatch switch
+    {
+        { Field.FieldType: var type } when JsonTypeCheck.IsStack(type) => DescribeReversed(mismatch.Member),
+        { Part: IEnumerable part, Copy: IEnumerable copy } when !CollectionComparison.BehaveAlike(part, copy, mismatch.Field) =>
+            $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Declare its exact type.",
+        _ when IsReset(mismatch) => $"The null, zero, false or empty value of {mismatch.Member} is lost. Remove its initializer, or give "
+            + "it a public setter and let the serializer write such values.",
+        _ => DescribeLost(mismatch.Member),
+    };
 
     private static (object?, object?) KeyOf(Mismatch mismatch) =>
         (mismatch.Field, mismatch.Part is ValueType ? mismatch.Part : RuntimeHelpers.GetHashCode(mismatch.Part));
@@ -71,8 +83,8 @@ internal static class ReadBack
         { Part: string text, Copy: string read } when text.Length == read.Length && read.Contains('\uFFFD', StringComparison.Ordinal) =>
             $"The text in {mismatch.Member} is not valid UTF-16. Do not cut a string within a surrogate pair.",
         { Part: IEnumerable part, Copy: IEnumerable copy } when !CollectionComparison.KeepsComparer(part, copy, mismatch.Field) =>
-            $"The comparer of {mismatch.Member} is lost. Use the default comparer with normalized keys, or set the comparer in the "
-            + "constructor of the type that has the collection.",
+            $"The comparer of {mismatch.Member} is lost. Use the default comparer with normalized keys, or copy the collection with its "
+            + "comparer in the setter or the constructor that receives it.",
         { Part: { } part, Copy: { } copy } when part.GetType() != copy.GetType() && HasMeaningfulClass(part) =>
             $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Declare the exact type, or register "
             + "the subclass with the serializer, as with [JsonDerivedType] and a discriminator.",

@@ -12,7 +12,7 @@ using static Akka.Consensus.Tests.Serialization.DrawnValues;
 namespace Akka.Consensus.Tests.Serialization;
 
 /// <summary>A value comes back equal or is refused, wherever the library writes it as JSON.</summary>
-public sealed class CheckedJsonSpec
+public sealed partial class CheckedJsonSpec
 {
     private static readonly JsonSerializerOptions WithFields = new() { IncludeFields = true };
 
@@ -78,6 +78,44 @@ public sealed class CheckedJsonSpec
         Assert.Contains("cannot be read", LossOf(new Circle(1), JsonSerializerOptions.Strict), StringComparison.Ordinal);
         Assert.Null(LossOf(new Titled(), withoutNulls));
         Assert.Null(LossOf(new Circle(1), JsonSerializerOptions.Web));
+    }
+
+    [Fact]
+    public void A_generated_contract_should_be_judged_like_a_reflected_one()
+    {
+        Assert.Null(LossOf(new Positional<Small<int>>(new(1)), Contracts.Default.Options));
+        Assert.Contains("Price", LossOf(new Price(1), Contracts.Default.Options), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_null_of_raw_JSON_and_the_subscribers_of_an_event_should_matter_only_in_a_state()
+    {
+        var observed = new Observed();
+        observed.Changed += (_, _) => { };
+        var fields = new Dictionary<string, object> { ["note"] = JsonElement.Parse("null") };
+
+        Assert.Equal((null, null), (LossOf(observed, WithFields), LossOf(fields, WithFields)));
+        Assert.Matches("Observed.Changed", Assert.Throws<InvalidOperationException>(() => Save(observed)).Message);
+    }
+
+    [Fact]
+    public void A_state_should_be_free_to_share_an_object_that_has_only_getters()
+    {
+        var shared = new Currency("eur");
+
+        Assert.Equal("""[{"Code":"eur"},{"Code":"eur"}]"""u8.ToArray(), Save(new[] { shared, shared }).ToArray());
+    }
+
+    [Fact]
+    public void A_refusal_should_not_ask_for_a_setter_that_exists()
+    {
+        var withoutNulls = new JsonSerializerOptions { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+        var sorted = new Positional<IDictionary<int, int>>(new SortedDictionary<int, int>());
+        static object? WithoutNull(object read) => new Titled { Title = ((Titled)read).Title ?? "none" };
+
+        Assert.Matches("Titled.Title .* initializer", LossOf(new Titled { Title = null }, withoutNulls));
+        Assert.Matches("Title .* initializer", ReadBack.FindLoss(new Titled { Title = null }, new Titled(), WithoutNull));
+        Assert.Matches("SortedDictionary.* exact type", Assert.Throws<InvalidOperationException>(() => Save(sorted)).Message);
     }
 
     [Fact]
@@ -155,6 +193,23 @@ public sealed class CheckedJsonSpec
 
         [JsonIgnore]
         public int Number { get; } = ++Created;
+    }
+
+    [JsonSerializable(typeof(object))]
+    [JsonSerializable(typeof(Positional<Small<int>>))]
+    [JsonSerializable(typeof(Price))]
+    private sealed partial class Contracts : JsonSerializerContext;
+
+    private sealed class Observed
+    {
+        public event EventHandler? Changed;
+
+        public void Raise() => Changed?.Invoke(this, EventArgs.Empty);
+    }
+
+    private sealed class Currency(string code)
+    {
+        public string Code { get; private set; } = code;
     }
 
     private sealed record Titled

@@ -71,7 +71,8 @@ internal static class DrawnValues
         Drawn.Of(new Included().At(3)), Drawn.Of(new Restacked(new([1, 2]))), Drawn.Of(new Queue<int>([1, 2])),
         Drawn.Of(new SortedSet<int> { 2, 1 }), Drawn.Of<ISet<string>>(new HashSet<string> { "a", "b" }), Drawn.Of(new Version(1, 2)),
         Drawn.Of(Tuple.Create(1, "a")), Drawn.Of(new Node(1, new Node(2, null))), Drawn.Of(new Numbering([new(), new()])),
-        Drawn.Of<Animal>(new Dog()),
+        Drawn.Of<Animal>(new Dog()), Drawn.Of(new Quantity(1) with { Count = 2 }),
+        Drawn.Of<IReadOnlyDictionary<int, Positional<object?>>>(new SortedDictionary<int, Positional<object?>> { [1] = new(null) }),
     ];
 
     /// <summary>Each with the words of its refusal, and whether its type alone shows the loss.</summary>
@@ -95,6 +96,9 @@ internal static class DrawnValues
         (Drawn.Of(ImmutableSortedSet.Create<string>(StringComparer.Ordinal)), "comparer of", false),
         (Drawn.Of(new Positional<object>(3)), "Int32 in .* raw JSON", false),
         (Drawn.Of("\U0001F600"[..1]), "not valid UTF-16", false),
+        (Drawn.Of(new Quantity(1) with { Count = -1 }), "cannot be read", false),
+        (Drawn.Of(new Boxes(1, "a") with { Count = -1 }), "cannot be read", false),
+        (Drawn.Of(new Renumbered { Id = "a", Former = 1 }), "Numbered.Id is lost", false),
     ];
 
     public static Gen<Drawn> Nested(Drawn inner) =>
@@ -280,6 +284,26 @@ internal static class DrawnValues
     public sealed class Named : List<int>
     {
         public string? Name { get; init; }
+    }
+
+    public record Quantity(int Count)
+    {
+        public int Count { get; init; } = Count >= 0 ? Count : throw new ArgumentOutOfRangeException(nameof(Count));
+    }
+
+    public sealed record Boxes(int Count, string Label) : Quantity(Count);
+
+    public class Numbered
+    {
+        public int Id { get; set; }
+    }
+
+    public sealed class Renumbered : Numbered
+    {
+        public new string? Id { get; set; }
+
+        [JsonIgnore]
+        public int Former { get => base.Id; set => base.Id = value; }
     }
 
     private sealed class CodeConverter : JsonConverter<Code>

@@ -117,9 +117,11 @@ internal static class CollectionComparison
         return declared.Count > 0 && declared.TrueForAll(type => Array.Exists(ReadOnlyViews, view => ObjectShape.Is(type, view)));
     }
 
-    // A collection may be the field's value, or an item of that value.
+    // A collection may be the field's value, or an item of that value. The parts of any other class have their own fields.
     private static IEnumerable<Type> TypesIn(Type type) =>
-        (type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments).SelectMany(TypesIn).Append(type);
+        type.IsValueType || type.IsAssignableTo(typeof(IEnumerable)) || ObjectShape.Is(type, typeof(Lazy<>))
+            ? (type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments).SelectMany(TypesIn).Append(type)
+            : [type];
 
     private static (Type? Type, bool IsDefault, bool IsSorting) ComparerOf(object collection)
     {

@@ -16,6 +16,7 @@ namespace Akka.Consensus.Transactions;
 internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 {
     private static readonly ConcurrentDictionary<(ObjectShape Shape, Scope Scope), FieldInfo[]> Compared = [];
+    private static readonly ConcurrentDictionary<Type, bool> Immutable = [];
 
     private readonly Stack<(object? Left, object? Right, FieldInfo? Field, object? Owner)> _pending = new();
     private readonly HashSet<Visit> _seen = [];
@@ -36,7 +37,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         /// <summary>As <see cref="StateWithSetters"/>, without the fields that an attribute excludes from serialization.</summary>
         MachineState,
 
-        /// <summary>The fields that no attribute excludes from serialization, and comparers other than the default.</summary>
+        /// <summary>The fields that are no events and that no attribute excludes, and comparers other than the default.</summary>
         Value,
 
         /// <summary>The fields without an attribute that may exclude them. Stored hashes depend on it, so it must never change.</summary>
@@ -72,6 +73,8 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     {
         if (ObjectShape.Of(field.FieldType).IsLazy || field.IsDefined(typeof(NonSerializedAttribute)))
             return true;
+        if (scope == Scope.Value && field.DeclaringType!.GetEvent(field.Name) is not null)
+            return true;
         return scope is Scope.MachineState or Scope.Value or Scope.Operation
             && field.DeclaringType!.GetMember(NameOf(field)).Append(field).Any(member =>
                 member.CustomAttributes.Any(attribute => attribute.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal))
@@ -95,7 +98,8 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 
     /// <summary>Whether one mutable object has become two, so that a change in place would reach only one of them.</summary>
     private bool IsSplit(object? left, object? right) => left is not (null or ValueType or string) && HasIdentity(left)
-        && right is not null && !_partners.TryAdd(left, right) && _partners[left] != right && !ObjectCopy.IsImmutable(left);
+        && right is not null && !_partners.TryAdd(left, right) && _partners[left] != right && !ObjectCopy.IsImmutable(left)
+        && !(scope == Scope.MachineState && Immutable.GetOrAdd(left.GetType(), Immutability.Holds));
 
     private bool HasIdentity(object value) => scope == Scope.MutableState
         || (scope is Scope.StateWithSetters or Scope.MachineState
@@ -105,7 +109,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     private bool Matches(object? left, object? right, FieldInfo? field, object? owner)
     {
         if (left is null || right is null || ReferenceEquals(left, right))
-            return ReferenceEquals(left, right);
+            return ReferenceEquals(left, right) || (scope == Scope.Value && left is JsonElement { ValueKind: JsonValueKind.Null });
         (left, right) = (CollectionComparison.Unwrap(left), CollectionComparison.Unwrap(right));
         var (type, shape) = (left.GetType(), ObjectShape.Of(left.GetType()));
         if (IsState && left is DateTime time && right is DateTime otherTime && time.Kind != otherTime.Kind)
