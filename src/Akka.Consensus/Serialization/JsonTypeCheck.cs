@@ -6,7 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Objects;
 
 namespace Akka.Consensus.Serialization;
 

@@ -4,9 +4,9 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Objects;
 using Akka.Util;
-using static Akka.Consensus.Transactions.ObjectComparison;
+using static Akka.Consensus.Objects.ObjectComparison;
 
 namespace Akka.Consensus.Serialization;
 

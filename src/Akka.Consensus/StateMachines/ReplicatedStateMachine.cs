@@ -1,5 +1,5 @@
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Objects;
 
 namespace Akka.Consensus;
 

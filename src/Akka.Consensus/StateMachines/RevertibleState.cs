@@ -1,4 +1,4 @@
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Objects;
 
 namespace Akka.Consensus;
 

@@ -7,6 +7,7 @@ using Akka.Actor;
 using Akka.Actor.Dsl;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Objects;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
 using Akka.Remote.Hosting;

@@ -44,7 +44,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
         new Layers("Akka.Consensus",
             ["Security"],
             ["Names", "Threads", "Files", "Telemetry", "Fencing", "Events", "Registers", "Internals"],
-            ["Tls"],
+            ["Tls", "Objects"],
             ["Remoting"],
             ["Serialization"],
             ["Journal", "Clustering.Workarounds"],

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Threading.Channels;
 using Akka.Actor;
+using Akka.Consensus.Objects;
 using CsCheck;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Objects;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;

@@ -4,6 +4,7 @@ using System.Data;
 using System.Text;
 using System.Text.Json.Nodes;
 using Akka.Actor;
+using Akka.Consensus.Objects;
 using Akka.Consensus.Transactions;
 using Newtonsoft.Json;
 using Xunit;

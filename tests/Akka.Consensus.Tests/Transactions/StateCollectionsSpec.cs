@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text.Json;
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Objects;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;

@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Objects;
 using Akka.Consensus.Serialization;
-using static Akka.Consensus.Transactions.ApplicationCode;
+using static Akka.Consensus.Objects.ApplicationCode;
 
 namespace Akka.Consensus.Transactions;
 

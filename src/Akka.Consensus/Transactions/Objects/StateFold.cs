@@ -1,3 +1,5 @@
+using Akka.Consensus.Objects;
+
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Runs functions of the application one after another, and leaves the first state unchanged. It makes one copy.</summary>

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Objects;
 using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Objects;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Objects;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;

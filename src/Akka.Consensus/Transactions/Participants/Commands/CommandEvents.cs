@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Objects;
 
 namespace Akka.Consensus.Transactions;
 

@@ -1,3 +1,4 @@
+using Akka.Consensus.Objects;
 using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;

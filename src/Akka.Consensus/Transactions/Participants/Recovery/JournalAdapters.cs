@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Objects;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Consensus.Objects;
 
 namespace Akka.Consensus.Transactions;
 

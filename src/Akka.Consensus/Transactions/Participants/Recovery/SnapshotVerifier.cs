@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Objects;
 using Akka.Event;
 using Akka.Persistence;
 

@@ -2,9 +2,8 @@ using System.Collections.Frozen;
 using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Akka.Consensus.Transactions;
 
-namespace Akka.Consensus;
+namespace Akka.Consensus.Objects;
 
 /// <summary>Decides from its declaration whether a type is immutable. A cast of a read-only view can still change a value.</summary>
 internal sealed class Immutability(Assembly ofRoot)

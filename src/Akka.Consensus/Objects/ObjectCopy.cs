@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Objects;
 
 /// <summary>Copies the mutable parts of an object graph, and shares the rest. It needs no serializer.</summary>
 internal sealed class ObjectCopy

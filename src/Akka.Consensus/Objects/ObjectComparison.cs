@@ -7,7 +7,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Akka.Util;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Objects;
 
 /// <summary>
 /// Compares two object graphs by content. A comparison of serialized bytes would miss what the serializer skips, and the application's

@@ -1,4 +1,4 @@
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Objects;
 
 /// <summary>
 /// A check calls the application's code with values that it may not expect, such as a default struct. That must not fail an operation.

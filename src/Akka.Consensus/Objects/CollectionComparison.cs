@@ -4,7 +4,7 @@ using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Reflection;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Objects;
 
 /// <summary>When two collections behave alike, and which of their items <see cref="ObjectComparison"/> compares with each other.</summary>
 internal static class CollectionComparison

@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Objects;
 
 /// <summary>Notes what each mutable object of a graph directly contains, to find a later change in place.</summary>
 internal sealed class ObjectImprint

@@ -6,9 +6,9 @@ using System.Runtime.CompilerServices;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Support;
-using static Akka.Consensus.Transactions.ApplicationCode;
+using static Akka.Consensus.Objects.ApplicationCode;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Objects;
 
 /// <summary>
 /// Counts for each member of an object graph how many values differ from the member's default. Unlike a comparison of values or bytes, it

@@ -6,7 +6,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Util;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Objects;
 
 /// <summary>What copies and comparisons need to know about a type of the application.</summary>
 internal sealed class ObjectShape
