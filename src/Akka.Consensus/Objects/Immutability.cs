@@ -61,12 +61,17 @@ internal sealed class Immutability(Assembly ofRoot)
     private static Type DefinitionOf(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     /// <summary>Whether no code outside the class can make it change a private field.</summary>
-    private static bool HasOnlyGetters(Type type) => Ancestry(type).All(part => part
-        .GetMethods(Any | BindingFlags.Static | BindingFlags.DeclaredOnly).Where(method => !method.IsPrivate || method.IsVirtual)
-        .All(method => IsHarmless(method, part)));
+    private static bool HasOnlyGetters(Type type) => Ancestry(type).All(part =>
+        part.GetNestedTypes(Any).All(nested => nested.IsEnum || nested.IsDefined(typeof(CompilerGeneratedAttribute)))
+        && part.GetMethods(Any | BindingFlags.Static | BindingFlags.DeclaredOnly).Where(method => !method.IsPrivate || method.IsVirtual)
+            .All(method => !method.ReturnType.IsAssignableTo(typeof(Delegate)) && IsHarmless(method, part)));
+
+    private static bool Mentions(Type type, Type part) =>
+        type == part || (type.HasElementType ? [type.GetElementType()!] : type.GenericTypeArguments).Any(inner => Mentions(inner, part));
 
     private static bool IsHarmless(MethodInfo method, Type owner) => method.IsStatic
-        ? method.IsSpecialName || !Array.Exists(method.GetParameters(), parameter => parameter.ParameterType == owner)
+        ? (method.IsSpecialName && method.ReturnType == typeof(bool))
+            || !Array.Exists(method.GetParameters(), parameter => Mentions(parameter.ParameterType, owner))
         : (method.IsSpecialName && method.Name.Contains("get_", StringComparison.Ordinal))
             || method.ReturnParameter.GetRequiredCustomModifiers().Contains(typeof(IsExternalInit))
             || method.Name is nameof(Equals) or nameof(GetHashCode) or nameof(ToString) or "CompareTo" or "Deconstruct" or "PrintMembers"

@@ -175,6 +175,8 @@ public sealed class CommandSpec : EntitySpec
     [Fact]
     public async Task An_event_should_keep_its_tags()
     {
+        await RestartAsync<Tagging>();
+
         await RunAsync((counter, _) => counter.Command(turn => turn.Persist(new Tagged(new PayIn("", 5), [Id]), _ => counter.Reply(0))));
 
         Assert.Equal(1L, Node.Execute($"SELECT count(*) FROM tags WHERE tag = '{Id}'"));
@@ -265,6 +267,8 @@ public sealed class CommandSpec : EntitySpec
     private Task<long> NextAsync() => Actor.Ask<long>("next", Patience);
 
     private Task<object> RunAsync(Action<ConvertedCounter, IActorContext> action) => Actor.Ask<object>(action, Patience);
+
+    private sealed class Tagging(string id) : ConvertedCounter(id);
 
     private sealed class Fragile(int writes)
     {

@@ -26,6 +26,8 @@ internal class ConvertedCounter(string id) : TransactionalActor<long>(0)
         turn.Persist(new PayIn("", 1), _ => Reply(number));
     });
 
+    protected long Ignore(long state, object formerEvent) => base.ApplyFormerEvent(state, formerEvent);
+
     protected override IEnumerable<string> KeysOf(object operation) => [((Move)operation).Account];
 
     protected override Vote Check(long state, object operation, out string? reason)

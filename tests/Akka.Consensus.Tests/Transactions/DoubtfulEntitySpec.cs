@@ -32,7 +32,34 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
         await AssertRefusesAsync(remedy);
         Assert.Matches(remedy, (await Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>("next", Patience))).Message);
         Assert.Matches(remedy, Problem);
-        Assert.Equal(120, await BalanceAsync());
+    }
+
+    [Fact]
+    public async Task A_handler_that_calls_Persist_should_not_decide_again_without_its_event()
+    {
+        await StoreAsync(new PayIn("", 100));
+        await RestartAsync<ConvertedCounter>();
+        Action<ConvertedCounter, IActorContext> payOut = (counter, _) =>
+        {
+            if (counter.Value >= 100)
+                counter.Persist(new PayIn("", -100), _ => { });
+        };
+
+        for (var i = 0; i < 3; i++)
+            Actor.Tell(payOut);
+
+        Assert.Equal((0, 2), (await BalanceAsync(), Node.CountEvents(Id)));
+    }
+
+    [Fact]
+    public async Task An_event_that_reaches_the_base_method_should_be_refused_before_it_is_stored()
+    {
+        await RestartAsync<Forwarding>();
+
+        var failure = await RunAsync(counter => counter.Command(turn =>
+            counter.Reply(Record.Exception(() => turn.Persist("noted", _ => { }))?.Message ?? "")));
+
+        Assert.Matches("without calling the base method", $"{failure}");
     }
 
     [Fact]
@@ -93,8 +120,9 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
     [Fact]
     public async Task An_entity_with_tagged_commands_should_vote_only_if_it_has_chosen_the_tags_of_transactions()
     {
-        await RestartAsync<ConvertedCounter>();
+        await RestartAsync<Tagging>();
         await StoreTaggedAsync();
+        await RestartAsync<Tagging>();
         await AssertRefusesAsync("Override EventTags");
 
         await RestartAsync<Untagged>();
@@ -130,6 +158,13 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
     private sealed class FirstDeployment(string id) : ConvertedCounter(id)
     {
         protected override bool SupportsFormerClass => true;
+    }
+
+    private sealed class Tagging(string id) : ConvertedCounter(id);
+
+    private sealed class Forwarding(string id) : ConvertedCounter(id)
+    {
+        protected override long ApplyFormerEvent(long state, object formerEvent) => Ignore(state, formerEvent);
     }
 
     private sealed class Untagged(string id) : ConvertedCounter(id)

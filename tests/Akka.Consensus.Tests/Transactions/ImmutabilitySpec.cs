@@ -26,6 +26,7 @@ public sealed class ImmutabilitySpec
         typeof(int[]), typeof(List<int>), typeof(IList<int>), typeof(Dictionary<int, int>), typeof(object), typeof(StringBuilder),
         typeof(Settable), typeof(Counting), typeof(Growing), typeof(Leaking), typeof(OpenPhase), typeof(IUnimplemented),
         typeof(ImmutableList<int>.Builder), typeof(Channel<int>), typeof(Memory<byte>), typeof(ArraySegment<int>), typeof(Stream),
+        typeof(Adding), typeof(Built), typeof(Reset), typeof(Delegating),
     ];
 
     private static readonly Type[] Containers =
@@ -136,6 +137,35 @@ public sealed class ImmutabilitySpec
         public IReadOnlyList<int> Items => _items;
 
         public void Add(int item) => _items.Add(item);
+    }
+
+    private sealed class Adding
+    {
+        public int Value { get; private set; }
+
+        public static int operator +(Adding left, int right) => left.Value += right;
+    }
+
+    private sealed class Built
+    {
+        public int Value { get; private set; }
+
+        internal sealed class Builder(Built built)
+        {
+            public void Set(int value) => built.Value = value;
+        }
+    }
+
+    private sealed class Reset
+    {
+        public int Value { get; private set; } = 1;
+
+        public static void All(List<Reset> items) => items.ForEach(item => item.Value = 0);
+    }
+
+    private sealed class Delegating(int value)
+    {
+        public Func<int> Next => () => ++value;
     }
 
     private sealed class Leaking

@@ -234,7 +234,7 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
     public async Task A_stop_that_overtakes_a_snapshot_should_cause_a_warning()
     {
         var log = new RecordedLog(System);
-        Start();
+        await RestartAsync<Overtaken>();
 
         Run(counter =>
         {
@@ -245,7 +245,7 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
             ((IInternalActorRef)Actor).Stop();
         });
 
-        await log.FirstAsync<Warning>("Listener was stopped before");
+        await log.FirstAsync<Warning>("Overtaken was stopped before");
     }
 
     private async Task ErasureAsync() =>
@@ -275,6 +275,9 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
                 base.OnMessage(message);
         }
     }
+
+    /// <summary>A process warns only once for each class.</summary>
+    private sealed class Overtaken(string id) : ConvertedCounter(id);
 
     /// <summary>Like an actor that answers each message that it does not know.</summary>
     private sealed class Answering(string id, ConcurrentQueue<IActorRef> senders) : ConvertedCounter(id)

@@ -26,6 +26,8 @@ internal interface IEntityActor<TState>
     /// <summary>Whether an override says that the former class may run. New actors have the default too.</summary>
     bool ExpectsFormerClass { get; }
 
+    bool HasDefaultTags { get; }
+
     bool MayChangeStateInPlace { get; }
 
     bool MayOperationsInterfere { get; }

@@ -48,6 +48,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private (bool IsSet, TState State) _argument;
     private ParticipantRefusal? _refusal;
     private bool _hasDefaultSupport;
+    private string? _missedEvent;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="initial">The state before the first operation.</param>
@@ -58,7 +59,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         var code = new EntityCode<TState>(this, Wiring, Reports, adapters);
         var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _core = new EntityCore<TState>(Role, code, initial);
-        _ownEvents = new OwnEventChecks<TState>(this, code, adapters);
+        _ownEvents = new OwnEventChecks<TState>(this, code, adapters, Problems);
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters, _ownEvents);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
@@ -124,13 +125,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    private TState CurrentState => _argument.IsSet ? _argument.State : _core.State;
-
-    /// <summary>Null unless a query by tag would find the events of commands, and miss those of transactions.</summary>
-    private string? MissingTags => _ownEvents.HasSeenTags && ReferenceEquals(EventTags, DefaultTags)
-        ? $"{GetType().Name} tags its own events, so a query by tag would miss its transactions. Override EventTags with those tags, or "
-            + "with none if no projection needs the transactions."
-        : null;
+    // A handler that calls Akka's Persist is no command, so only this keeps it from deciding again without its last event.
+    private TState CurrentState => _argument.IsSet ? _argument.State
+        : _missedEvent is null ? _core.State
+        : throw new InvalidOperationException($"{PersistenceId} cannot read its state. {_missedEvent}");
 
     bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
 
@@ -139,6 +137,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     bool IEntityActor<TState>.SupportsFormerClass => SupportsFormerClass;
 
     bool IEntityActor<TState>.ExpectsFormerClass => SupportsFormerClass && !_hasDefaultSupport;
+
+    bool IEntityActor<TState>.HasDefaultTags => ReferenceEquals(EventTags, DefaultTags);
 
     bool IEntityActor<TState>.IsInSnapshot => OwnRecovery.IsInSnapshot;
 
@@ -208,12 +208,14 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>
     /// Returns the state after an event of the application: one of <see cref="RunCommand"/>, or one that another persistent actor has
     /// stored under this persistence id. If this class still stores events with Akka's <c>Persist</c>, give them types of their own, and
-    /// return the state unchanged for those. Without an override, the entity refuses all work once it has such an event. It must have
-    /// no side effects.
+    /// return the state unchanged for those. It must have no side effects. Do not call the base method: the entity refuses
+    /// all work once an event has reached it.
     /// </summary>
     protected virtual TState ApplyFormerEvent(TState state, object formerEvent)
     {
         ArgumentNullException.ThrowIfNull(formerEvent);
+        if (!IsRecovering)
+            throw new InvalidOperationException(EntityState<TState>.DescribeIgnored(formerEvent.GetType()));
         _stored.IgnoredEvent ??= formerEvent.GetType();
         return state;
     }
@@ -249,7 +251,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <returns>Whether the change is possible.</returns>
     protected bool TryChange(object operation, Action done, out string? reason)
     {
-        reason = OwnRecovery.AwaitsRollback ? ParticipantRecovery.RollbackRemedy : MissingTags;
+        reason = OwnRecovery.AwaitsRollback ? ParticipantRecovery.RollbackRemedy : _ownEvents.MissingTags;
         if (reason is not null || !_core.TryChange(operation, out var change, out reason))
             return false;
         if (change is null)
@@ -337,7 +339,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected sealed override void Prepare(TransactionId id, object operation)
     {
-        if (MissingTags is { } mistake)
+        if (_ownEvents.MissingTags is { } mistake)
             throw new InvalidOperationException(mistake);
         _core.Prepare(Clock.Now, id, operation, Output);
     }
@@ -351,7 +353,11 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         message = CommandQueue<TState>.Unwrap(message);
         if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr
             && !OwnJournal.Awaits(row.Payload) && _ownEvents.FindEffect(row.Payload, _core.State) is { } problem)
+        {
+            _missedEvent = _appliesFormerEvents ? problem : null;
             Reports.ReportState(OwnRecovery.Restrict(RecoveryResult.Doubtful(problem)));
+        }
+
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
         var isHandled = _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))

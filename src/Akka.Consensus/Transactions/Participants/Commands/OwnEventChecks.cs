@@ -1,15 +1,20 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Objects;
 using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Finds the mistakes with the application's own events that would otherwise show only in a recovery or a projection.</summary>
-internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityCode<TState> code, OperationAdapters adapters)
+internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityCode<TState> code, OperationAdapters adapters,
+    ParticipantProblems problems)
 {
     private readonly HashSet<Type> _replayed = [];
 
-    /// <summary>Whether an event of the application has tags.</summary>
-    public bool HasSeenTags { get; private set; }
+    /// <summary>Null unless a query by tag would miss the transactions. One entity's tagged event shows that for its whole class.</summary>
+    public string? MissingTags => actor.HasDefaultTags && problems.IsReported(TagsProblem) ? TagsProblem : null;
+
+    private string TagsProblem => $"{actor.GetType()} refuses transactions, because a query by tag would find only its own events. "
+        + "Override EventTags with their tags, or with none if no projection needs the transactions.";
 
     public void CheckCommandEvent(object newEvent)
     {
@@ -20,11 +25,11 @@ internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityC
                 $"{actor.GetType().Name} must override ApplyFormerEvent, which applies the events of its commands.");
         }
 
-        HasSeenTags |= adapters.Rehearse(newEvent);
+        NoteTags(adapters.Rehearse(newEvent));
     }
 
     // A replay has no tags, so the adapter is asked.
-    public void Replayed(object stored) => HasSeenTags |= _replayed.Add(stored.GetType()) && adapters.AddsTags(stored);
+    public void Replayed(object stored) => NoteTags(_replayed.Add(stored.GetType()) && adapters.AddsTags(stored));
 
     /// <summary>Akka's Persist does not change the state, but a recovery cannot tell its events from those of commands.</summary>
     /// <returns>Why a recovery would give another state; null if it would not.</returns>
@@ -45,5 +50,11 @@ internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityC
             return $"It has stored a {type.Name} with Akka's Persist, and cannot recover until ApplyFormerEvent returns the state "
                 + $"unchanged for that event. ApplyFormerEvent threw {failure.GetType().Name}.";
         }
+    }
+
+    private void NoteTags(bool hasTags)
+    {
+        if (hasTags && actor.HasDefaultTags)
+            problems.Report(TagsProblem, degrades: false);
     }
 }

@@ -21,8 +21,8 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
 
     public bool IsAudited => verifier.IsAudited;
 
-    public static string DescribeIgnored(Type type) => $"Its recovery ignores events that are not operations, such as {type.Name}. "
-        + "Override ApplyFormerEvent to apply those of a former actor, and to return the state unchanged for those of Persist.";
+    public static string DescribeIgnored(Type type) => $"It has no code for the event {type.Name}. Override ApplyFormerEvent without "
+        + "calling the base method. Apply the events of commands and of a former actor, and return the state unchanged for the others.";
 
     public object? Intercept(object message) => verifier.Intercept(message, core.State);
 
