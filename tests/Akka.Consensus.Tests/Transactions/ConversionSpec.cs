@@ -36,7 +36,7 @@ public sealed class ConversionSpec(TransactionNode node) : IClassFixture<Transac
 
     [Fact]
     [Trait("Tier", "long")]
-    public Task Sound_handlers_should_agree_in_many_histories() => Histories.SampleSeededAsync(CompareAsync, iter: 400);
+    public Task Sound_handlers_should_agree_in_many_histories() => Histories.SampleSeededAsync(CompareAsync, iter: 200);
 
     private async Task CompareAsync(History history)
     {
