@@ -20,10 +20,12 @@ x-tls: &tls
   # A certificate is for one name: nobody who has another's can pass for a node.
   AKKA_CONSENSUS_CHECK_NAME: "on"
 
-# What the nodes have besides: a key that clients do not know, from a file .env beside this one. Without it any client could vote.
+# What the nodes have besides: two secrets that clients do not know, from a file .env beside this one.
+# Without them, any client could vote and force-release locks.
 x-voter: &voter
   <<: *tls
   AKKA_CONSENSUS_GROUP_KEY: ${AKKA_CONSENSUS_GROUP_KEY:?create one as docs/operations/deploy.md says}
+  AKKA_CONSENSUS_OPERATOR_SECRET: ${AKKA_CONSENSUS_OPERATOR_SECRET:?create one as docs/operations/deploy.md says}
 
 x-node: &node
   <<: *common

@@ -70,9 +70,9 @@ internal static class HelpTexts
           the files in hocon/ beside this program; the defaults for node-1, node-2 and node-3 on the ports 4053 to 4055.
         A FILE may include other files, and refer to environment variables as ${NAME}, or as ${?NAME} if the variable may be unset.
         Nodes with --name bootstrap their group, add new nodes and replace lost disks automatically. --join forbids the bootstrap.
-        A node that listens beyond this host needs mutual TLS (--certificate, --key and --authority, or akka.consensus.tls in a FILE) and a
-        group key (AKKA_CONSENSUS_GROUP_KEY, or akka.consensus.group-key in a FILE). All nodes have the same key, and clients have none.
-        akka.consensus.allow-plaintext = on lifts both requirements. With TLS, the seed nodes begin with akka.ssl.tcp://.
+        A node that listens beyond this host needs mutual TLS (--certificate, --key and --authority, or akka.consensus.tls in a FILE), a
+        group key (AKKA_CONSENSUS_GROUP_KEY) and an operator secret (AKKA_CONSENSUS_OPERATOR_SECRET), the same on all nodes. Clients have
+        no group key. akka.consensus.allow-plaintext = on lifts these requirements. With TLS, seed nodes begin with akka.ssl.tcp://.
 
         Examples:
           akka-consensus node --name $HOSTNAME --listen 0.0.0.0 --advertise $HOSTNAME --peers a,b,c --bootstrap-nodes a,b,c

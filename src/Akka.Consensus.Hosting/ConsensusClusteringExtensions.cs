@@ -12,36 +12,35 @@ public static class ConsensusClusteringExtensions
 {
     private const string SeedsKey = "akka.cluster.seed-nodes";
 
-    private static readonly (string Key, int Akkas, int Ours)[] Milliseconds =
+    // Akka.Hosting copies the defaults of singletons and shards into the application's configuration, so those count as not set.
+    private static readonly (string Key, int? Copied, int Ours)[] Milliseconds =
     [
         // Each of these intervals adds to every failover.
-        ("akka.cluster.gossip-interval", 1000, 250),
-        ("akka.cluster.leader-actions-interval", 1000, 250),
-        ("akka.cluster.unreachable-nodes-reaper-interval", 1000, 250),
+        ("akka.cluster.gossip-interval", null, 250),
+        ("akka.cluster.leader-actions-interval", null, 250),
+        ("akka.cluster.unreachable-nodes-reaper-interval", null, 250),
         ("akka.cluster.singleton-proxy.singleton-identification-interval", 1000, 250),
         ("akka.cluster.sharding.retry-interval", 2000, 500),
 
         // After an outage of this length, the members would quarantine each other.
-        ("akka.remote.initial-system-message-delivery-timeout", 180_000, 86_400_000),
+        ("akka.remote.initial-system-message-delivery-timeout", null, 86_400_000),
     ];
 
     /// <summary>
-    /// Makes singletons and shards fail over as soon as their node's session has expired. Call it on every member, after
-    /// <c>WithClustering</c>. It selects <see cref="ConsensusDowningProvider"/>, gives every singleton, shard and shard coordinator a
-    /// lease, and shortens the intervals that delay a failover, unless the application has changed them. With <c>Peers</c> and no seed
-    /// nodes, the cluster forms by itself. Seed nodes are used only if the log knows no cluster.
+    /// Makes singletons and shards fail over as soon as their node's session has expired. Call it on every member. It selects
+    /// <see cref="ConsensusDowningProvider"/>, gives every singleton, shard and shard coordinator a lease, and shortens the intervals that
+    /// delay a failover, unless the application has changed them. With <c>Peers</c> and no seed nodes, the cluster forms by itself.
+    /// Seed nodes are used only if the log knows no cluster.
     /// The host stops with a non-zero exit code if its node is downed or removed.
     /// </summary>
     /// <remarks>A process that pauses for longer than <c>akka.consensus.client.session-ttl</c> is downed.</remarks>
     public static AkkaConfigurationBuilder WithConsensusClustering(this AkkaConfigurationBuilder builder)
     {
-        ArgumentNullException.ThrowIfNull(builder);
-        builder.AddHocon(SettingsOver(builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Prepend);
+        HostSetup.Of(builder).SelectDowning(nameof(WithConsensusClustering), SettingsOver);
         return builder.StartActors((system, _) => LeaseCheck.Require(system.Settings.Config)).AddStartup((system, _) => Start(system))
             .WithConsensusLease();
     }
 
-    // Akka.Hosting appends Akka's defaults before this call, so an appended value would never apply.
     internal static Config SettingsOver(Config present)
     {
         var provider = typeof(ConsensusDowningProvider);
@@ -49,9 +48,9 @@ public static class ConsensusClusteringExtensions
         var sections = LeaseCheck.SectionsIn(present).ToList();
         foreach (var key in sections.Select(section => $"{section}.use-lease").Where(k => present.GetString(k, "").Length == 0))
             settings.Add(key, LeaseCheck.LeasePath);
-        foreach (var (key, akkas, ours) in Milliseconds.Concat(sections.Select(section => ($"{section}.lease-retry-interval", 5000, 500))))
+        foreach (var (key, copied, ours) in Milliseconds.Concat(sections.Select(s => ($"{s}.lease-retry-interval", (int?)5000, 500))))
         {
-            if (!present.HasPath(key) || present.GetTimeSpan(key) == TimeSpan.FromMilliseconds(akkas))
+            if (!present.HasPath(key) || present.GetTimeSpan(key).TotalMilliseconds == copied)
                 settings.Add(key, TimeSpan.FromMilliseconds(ours));
         }
 
@@ -66,12 +65,6 @@ public static class ConsensusClusteringExtensions
 
     private static void Start(ActorSystem system)
     {
-        if (!ConsensusDowningProvider.IsUsedBy(system))
-        {
-            throw new ConsensusConfigurationException("WithConsensusClustering must be called after WithClustering, and cannot be combined "
-                + "with WithConsensusDowning or another downing provider.");
-        }
-
         LeaseCheck.Of(system).Require();
         LeaseCheck.Of(system).Report();
         HostStop.WhenNodeEnds(system);

@@ -7,8 +7,8 @@ namespace Akka.Consensus.Hosting;
 public static class ConsensusConfigurationExtensions
 {
     /// <summary>
-    /// Starts this node's consensus with the options in a section of the configuration. Call it after <c>WithClustering</c>. A list is an
-    /// array, or a text with commas. A duration has a unit, as in <c>500ms</c>, or the form <c>hh:mm:ss</c>.
+    /// Starts this node's consensus with the options in a section of the configuration. A list is an array, or a text with commas.
+    /// A duration has a unit, as in <c>500ms</c>, or the form <c>hh:mm:ss</c>.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="section">A section whose keys are the properties of <see cref="ConsensusOptions"/>.</param>
@@ -27,6 +27,7 @@ public static class ConsensusConfigurationExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var options = OptionsBinder.Read(section);
         configure(options);
+        HostSetup.Of(builder).Sections.Add((section as IConfigurationSection)?.Path ?? "");
         return builder.WithConsensus(options);
     }
 }

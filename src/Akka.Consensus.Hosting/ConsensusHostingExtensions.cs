@@ -1,10 +1,5 @@
-using System.Reflection;
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Configuration;
-using Akka.Consensus.Actors.Seats;
-using Akka.Consensus.Actors.Setups;
-using Akka.Consensus.Journal.Plugin;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,6 +14,8 @@ public static class ConsensusHostingExtensions
     // On SIGTERM Akka's own hook would end the ActorSystem, and with it the locks, while requests and hosted services still run.
     private const string HostStopsAkka = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 
+    internal static Config Threads => Consensus.ThreadsConfig().WithFallback(SilentConnections.Config);
+
     /// <summary>
     /// Registers <see cref="IReplicatedLocks"/>, the registers, the state machines, transactions and the members for injection.
     /// <see cref="WithConsensus(AkkaConfigurationBuilder)"/> configures the ActorSystem.
@@ -29,7 +26,7 @@ public static class ConsensusHostingExtensions
     /// </remarks>
     public static IServiceCollection AddReplicatedLocks(this IServiceCollection services)
     {
-        services.AddHostedService<TlsTransport>().AddHostedService<SeatLifetime>();
+        services.AddHostedService<SeatLifetime>();
         services.TryAddSingleton(provider => ReplicatedLocks.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ConsensusRegister.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ReplicatedStateMachines.Get(SystemOf(provider)));
@@ -38,9 +35,7 @@ public static class ConsensusHostingExtensions
         return services;
     }
 
-    /// <summary>
-    /// Starts this node's consensus with the ActorSystem, with the settings in HOCON. Call it after <c>WithClustering</c>.
-    /// </summary>
+    /// <summary>Starts this node's consensus with the ActorSystem, with the settings in HOCON.</summary>
     public static AkkaConfigurationBuilder WithConsensus(this AkkaConfigurationBuilder builder) =>
         builder.WithConsensus(new ConsensusOptions());
 
@@ -54,39 +49,26 @@ public static class ConsensusHostingExtensions
     }
 
     /// <summary>
-    /// Starts this node's consensus with the ActorSystem: a member if it has a name or an id, otherwise a client. Call it after
-    /// <c>WithClustering</c>, because it adds a voter's roles to those set there. The host fails to start if a voter's configuration or
-    /// journal cannot be used. Akka's transport, scheduler, dispatchers and timeouts stay as they are, unless <c>akka.consensus.tls</c>
-    /// is set: see <see cref="WithConsensusThreads"/>.
+    /// Starts this node's consensus with the ActorSystem: a member if it has a name or an id, otherwise a client. The host fails to
+    /// start if a voter's configuration or journal cannot be used, or if it listens beyond its host without TLS and both secrets. Akka's
+    /// transport, scheduler, dispatchers and timeouts stay as they are, unless <c>akka.consensus.tls</c> is set: see
+    /// <see cref="WithConsensusThreads"/>.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="options">Settings that take precedence over HOCON.</param>
-    public static AkkaConfigurationBuilder WithConsensus(this AkkaConfigurationBuilder builder, ConsensusOptions options) =>
-        builder.WithConsensus(options, program: Assembly.GetEntryAssembly()?.GetName().Name);
-
-    internal static AkkaConfigurationBuilder WithConsensus(this AkkaConfigurationBuilder builder, ConsensusOptions options, string? program)
+    public static AkkaConfigurationBuilder WithConsensus(this AkkaConfigurationBuilder builder, ConsensusOptions options)
     {
-        ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
+        var setup = HostSetup.Of(builder);
         _ = Task.Run(Serialization.ConsensusSerializer.CompileCodec);
         builder.AddHocon(options.ToHocon().ToConfig(), HoconAddMode.Prepend);
-        builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
-        builder.AddHocon(HostStopsAkka, HoconAddMode.Append);
-        TlsTransport.SelectIfNeeded(builder);
-
-        // A seat gets only the setups that concern its database. Others may refer to the application's services.
-        var plugins = ActorSystemSetup.Create([.. builder.Setups.Where(setup => setup is StatementInterceptor
-            || setup.GetType().Name.EndsWith("DataOptionsSetup", StringComparison.Ordinal))]);
-        var node = NodeSetup.Of(builder.Configuration.GetOrElse(Config.Empty));
-        var seat = node is SeatSetup seated ? DeferredSeat.AddTo(builder, seated, plugins, program) : null;
-        if (seat is null && node.Identify(plugins) is { IsEmpty: false } roles)
-            builder.AddHocon(roles, HoconAddMode.Prepend);
+        setup.AddDefaults(HostStopsAkka);
         if (options.StateMachines.Count > 0)
             builder.AddSetup(new StateMachineSetup(options.StateMachines.AsReadOnly()));
         return builder.StartActors((system, _) =>
         {
             Start(system);
-            seat?.Report(system);
+            setup.Seat.Report(system);
         });
     }
 
@@ -98,26 +80,19 @@ public static class ConsensusHostingExtensions
     /// </summary>
     public static AkkaConfigurationBuilder WithConsensusThreads(this AkkaConfigurationBuilder builder)
     {
-        ArgumentNullException.ThrowIfNull(builder);
-        return builder.AddHocon(Consensus.ThreadsConfig(), HoconAddMode.Append).AddHocon(SilentConnections.Config, HoconAddMode.Append);
+        HostSetup.Of(builder).AddDefaults(Threads);
+        return builder;
     }
 
-    /// <summary>A constructor that takes the locks creates the ActorSystem, possibly before <see cref="TlsTransport"/> is made.</summary>
-    private static ActorSystem SystemOf(IServiceProvider provider)
-    {
-        TlsTransport.SelectIfNeeded(provider.GetService<AkkaConfigurationBuilder>());
-        return provider.GetRequiredService<ActorSystem>();
-    }
+    private static ActorSystem SystemOf(IServiceProvider provider) => provider.GetRequiredService<ActorSystem>();
 
-    /// <summary>Throws if a node with an id lacks the roles of a voter. Otherwise it would silently run as a client.</summary>
     private static void Start(ActorSystem system)
     {
         _ = Locks.Witness.SessionRecorder.Of(system);
         var settings = Consensus.Get(system).Settings;
-        StopOrder.Check(system);
+        StopOrder.Register(system);
         if (settings.NodeId.Value.Length == 0)
             return;
-        UnreadSecrets.Check(system);
 
         // The ActorSystem may stop much later, after the application's requests and services.
         DependencyResolver.For(system).Resolver.GetService<IHostApplicationLifetime>()?.ApplicationStopping
@@ -127,11 +102,5 @@ public static class ConsensusHostingExtensions
         if (!system.Settings.HasCluster)
             throw new ConsensusConfigurationException(
                 $"'{settings.NodeId}' is configured as a voter, but this ActorSystem is not a member of a cluster. Call WithClustering.");
-        if (!Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role))
-        {
-            throw new ConsensusConfigurationException(
-                $"'{settings.NodeId}' is configured as a voter, but lacks the cluster role '{settings.Role}'. "
-                + "Call WithConsensus after WithClustering, which sets the roles.");
-        }
     }
 }

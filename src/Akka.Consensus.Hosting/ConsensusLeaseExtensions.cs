@@ -42,26 +42,32 @@ public static class ConsensusLeaseExtensions
 
     /// <summary>
     /// Makes Akka's split brain resolver keep the side of a partition that reaches a majority of the voters, even if it has fewer members.
-    /// Akka's default keeps the larger side, where no lock may be granted. Call it on every member, after <c>WithClustering</c>. It
-    /// selects the strategy <c>lease-majority</c> with our lease.
+    /// Akka's default keeps the larger side, where no lock may be granted. Call it on every member. It selects
+    /// the strategy <c>lease-majority</c> with our lease.
     /// </summary>
     /// <remarks>Prefer <c>WithConsensusClustering</c>, which fails over sooner and never shuts down a whole cluster.</remarks>
     public static AkkaConfigurationBuilder WithConsensusDowning(this AkkaConfigurationBuilder builder)
     {
-        ArgumentNullException.ThrowIfNull(builder);
         var lease = new ConsensusLeaseOption();
         lease.Apply(builder);
-        var downing = new Hocon("akka.cluster")
-            .Add("downing-provider-class", "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster")
-            .Add("split-brain-resolver.active-strategy", "lease-majority")
-            .Add("split-brain-resolver.lease-majority.lease-implementation", lease.ConfigPath)
+        HostSetup.Of(builder).SelectDowning(nameof(WithConsensusDowning), present =>
+        {
+            const string Strategy = "akka.cluster.split-brain-resolver.lease-majority";
 
             // With Akka's 40 s, a second fault could find the lease still held for the first, and then the majority downs itself. A short
             // time is safe, because a side without a majority of the voters cannot get the lease at all.
-            .Add("split-brain-resolver.lease-majority.release-after", TimeSpan.FromSeconds(10))
+            var release = present.HasPath($"{Strategy}.release-after") ? (TimeSpan?)null : TimeSpan.FromSeconds(10);
 
             // The side with fewer nodes of this role waits before it asks for the lease.
-            .Add("split-brain-resolver.lease-majority.role", builder.Configuration.Value.GetString("akka.consensus.role"));
-        return builder.AddHocon(downing.ToConfig(), HoconAddMode.Prepend);
+            var role = present.GetString($"{Strategy}.role", "") is [_, ..] ? null : present.GetString("akka.consensus.role");
+            return new Hocon("")
+                .Add("akka.cluster.downing-provider-class", "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster")
+                .Add("akka.cluster.split-brain-resolver.active-strategy", "lease-majority")
+                .Add($"{Strategy}.lease-implementation", lease.ConfigPath)
+                .Add($"{Strategy}.release-after", release)
+                .Add($"{Strategy}.role", role)
+                .ToConfig();
+        });
+        return builder;
     }
 }

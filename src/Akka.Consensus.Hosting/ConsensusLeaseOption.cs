@@ -38,12 +38,9 @@ public sealed class ConsensusLeaseOption : LeaseOptionBase
     /// <summary>Adds the lease's configuration. Called by <c>WithConsensusLease</c>.</summary>
     public override void Apply(AkkaConfigurationBuilder builder, Setup? setup = null)
     {
-        ArgumentNullException.ThrowIfNull(builder);
+        // It adds the lease's defaults.
+        _ = HostSetup.Of(builder);
         builder.AddHocon(ToHocon(), HoconAddMode.Prepend);
-
-        // WithConsensus has added them then. Adding them again compares their values, which could choose the seat too early.
-        if (!DeferredSeat.Of(builder).Any())
-            builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
     }
 
     private Config ToHocon() => new Hocon(ConfigPath)

@@ -8,7 +8,7 @@ public sealed class ConsensusOptions
 
     /// <summary>
     /// Keeps this node's id and journal in the tables of the application's Akka.Persistence.Sql plugins. The node then needs no
-    /// <see cref="Name"/>, <see cref="Peers"/> or volume. Call <c>WithSqlPersistence</c> before <c>WithConsensus</c>.
+    /// <see cref="Name"/>, <see cref="Peers"/> or volume.
     /// </summary>
     public bool? InDatabase { get; set; }
 
@@ -94,7 +94,7 @@ public sealed class ConsensusOptions
     /// <summary>Mutual TLS between nodes, and between clients and nodes. Enable it on all of them or on none.</summary>
     public ConsensusTlsOptions? Tls { get; set; }
 
-    /// <summary>Whether a hardened node may accept connections from other hosts without TLS and a <see cref="GroupKey"/>.</summary>
+    /// <summary>Whether a voter may accept connections from other hosts without TLS and both secrets. For a private network.</summary>
     public bool? AllowPlaintext { get; set; }
 
     /// <summary>

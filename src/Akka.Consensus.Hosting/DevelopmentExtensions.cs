@@ -8,13 +8,12 @@ namespace Akka.Consensus.Hosting;
 public static class DevelopmentExtensions
 {
     private const string Loopback = "127.0.0.1";
-    private const string Tcp = "akka.remote.dot-netty.tcp";
 
     /// <summary>
-    /// Makes this ActorSystem a cluster of one voter, on a free port of 127.0.0.1. Call it instead of <c>WithConsensus</c>,
-    /// and after <c>WithClustering</c> if the application has cluster roles. The journal is in a temporary directory that is deleted when
-    /// the ActorSystem terminates. Locks outlast a breakpoint of up to an hour. Each start closes the sessions of earlier runs, and its
-    /// fencing tokens are higher than theirs.
+    /// Makes this ActorSystem a cluster of one voter, on a free port of 127.0.0.1. Call it instead of <c>WithConsensus</c>. The host
+    /// fails to start in the environment Production. The journal is in a temporary directory that is deleted when the ActorSystem
+    /// terminates. Locks outlast a breakpoint of up to an hour. Each start closes the sessions of earlier runs, and its fencing tokens are
+    /// higher than theirs.
     /// </summary>
     public static AkkaConfigurationBuilder WithConsensusForDevelopment(this AkkaConfigurationBuilder builder) =>
         builder.WithConsensusForDevelopment(_ => { });
@@ -25,28 +24,24 @@ public static class DevelopmentExtensions
     public static AkkaConfigurationBuilder WithConsensusForDevelopment(this AkkaConfigurationBuilder builder,
         Action<ConsensusOptions> configure)
     {
-        ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(configure);
+        var setup = HostSetup.Of(builder);
         var temporary = Path.Combine(Path.GetTempPath(), $"akka-consensus-{Guid.NewGuid():N}");
         var options = new ConsensusOptions { NodeId = "development", Join = false, ContactPoints = [], DataDirectory = temporary };
-        options.InDatabase = false;
+        (options.Name, options.InDatabase) = ("", false);
         configure(options);
         options.Members ??= [options.NodeId ?? ""];
+        setup.Development = options.ToHocon().ToConfig().WithFallback($$"""
+            akka.remote.dot-netty.tcp { hostname = "{{Loopback}}", public-hostname = "{{Loopback}}", port = 0, public-port = 0 }
+            akka.cluster { seed-nodes = [], min-nr-of-members = 1 }
+            akka.consensus { seed-nodes = [], development = on }
+            """);
+        setup.AddDefaults("akka.consensus.client.session-ttl = 1h");
         return builder
             .WithActorRefProvider(ProviderSelection.Cluster.Instance)
-            .AddHocon($$"""
-                {{Tcp}} { hostname = "{{Loopback}}", public-hostname = "{{Loopback}}", port = 0, public-port = 0 }
-                akka.cluster { seed-nodes = [], min-nr-of-members = 1 }
-                akka.consensus { seed-nodes = [], development = on }
-                """, HoconAddMode.Prepend)
-            .AddHocon("akka.consensus.client.session-ttl = 1h", HoconAddMode.Append)
-            .StartActors((system, _) =>
-            {
-                RequireLoopback(system);
 
-                // These callbacks run in reverse order, so this one runs after the journal's.
-                system.RegisterOnTermination(() => Delete(temporary));
-            })
+            // These callbacks run in reverse order, so this one runs after the journal's.
+            .StartActors((system, _) => system.RegisterOnTermination(() => Delete(temporary)))
             .WithConsensus(options)
             .StartActors((system, _) =>
             {
@@ -61,16 +56,7 @@ public static class DevelopmentExtensions
         foreach (var role in LeaseCheck.Of(system).NeededRoles.Except(Cluster.Cluster.Get(system).SelfRoles))
         {
             system.ConsensusLog().Warning("A singleton or a shard region needs the cluster role '{0}', which this node lacks, so its "
-                + "requests will time out. Set the roles with WithClustering, before WithConsensusForDevelopment.", role);
-        }
-    }
-
-    private static void RequireLoopback(ActorSystem system)
-    {
-        if (system.Settings.Config.GetString($"{Tcp}.hostname") is var host && host != Loopback)
-        {
-            throw new ConsensusConfigurationException($"{Tcp}.hostname is '{host}', but WithConsensusForDevelopment listens only on "
-                + $"{Loopback}. Remove the later WithRemoting, or call WithConsensus instead.");
+                + "requests will time out. Set the roles with WithClustering.", role);
         }
     }
 

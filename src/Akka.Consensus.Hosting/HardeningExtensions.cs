@@ -1,10 +1,6 @@
-using Akka.Actor;
-using Akka.Configuration;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.Tls;
 using Akka.Hosting;
-using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Consensus.Hosting;
 
@@ -15,7 +11,6 @@ public static class HardeningExtensions
     /// Rejects JSON messages, which let the sender make Akka create objects of any type. Also rejects a node that listens beyond its own
     /// host without mutual TLS, by <c>akka.consensus.tls</c> or Akka's own, unless <c>akka.consensus.allow-plaintext</c> is on. Runs
     /// Akka.Remote in <see cref="UntrustedMode"/>. The application's own messages need their own serializers; its journal may keep JSON.
-    /// Call it after <c>akka.consensus.tls</c> is configured, because it then selects the transport for that.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="trustedSelectionPaths">Paths that other nodes reach by <c>ActorSelection</c>, such as the routees of a group
@@ -24,26 +19,16 @@ public static class HardeningExtensions
     public static AkkaConfigurationBuilder WithHardenedSerialization(this AkkaConfigurationBuilder builder,
         params string[] trustedSelectionPaths)
     {
-        ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(trustedSelectionPaths);
+        var setup = HostSetup.Of(builder);
+        setup.IsHardened = true;
         builder.AddHocon(UntrustedMode.With(trustedSelectionPaths), HoconAddMode.Prepend);
         var type = typeof(RefusingSerializer);
         builder.AddHocon(new Hocon("akka.actor.serializers").Add("json", $"{type.FullName}, {type.Assembly.GetName().Name}").ToConfig(),
             HoconAddMode.Prepend);
         builder.AddHocon($"akka.actor.serialization-settings.json.{RefusingSerializer.AllowStored} = on", HoconAddMode.Prepend);
-        if (NeedsOurTransport(builder.Configuration.GetOrElse(Config.Empty)))
-        {
-            builder.AddHocon(new Hocon(TransportCheck.Usual).Add("transport-class", TcpTransport.ClassName).ToConfig(),
-                HoconAddMode.Prepend);
-        }
-
-        return builder.StartActors((system, _) =>
-        {
-            if (((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
-                PlaintextListening.Check(system.Settings.Config, system.Settings.Setup.Get<DotNettySslSetup>().GetOrElse(null!));
-        });
+        setup.Override(present => new Hocon(TransportCheck.Usual)
+            .Add("transport-class", TransportCheck.NeedsOurs(present) ? TcpTransport.ClassName : null).ToConfig());
+        return builder;
     }
-
-    private static bool NeedsOurTransport(Config config) =>
-        config.GetString($"{TlsSettings.Section}.certificate", "").Length > 0 && !TransportCheck.HasAkkasTls(config, TransportCheck.Usual);
 }

@@ -10,17 +10,17 @@ namespace Akka.Consensus.Hosting;
 /// <remarks>It is a hosted service only so that the host creates it, and so disposes of it.</remarks>
 internal sealed class SeatLifetime : IHostedService, IDisposable
 {
-    private readonly List<DeferredSeat> _seats;
+    private readonly HostSeat? _seat;
 
     public SeatLifetime(AkkaConfigurationBuilder? builder = null, IHostApplicationLifetime? host = null)
     {
-        _seats = [.. DeferredSeat.Of(builder)];
-        _seats.ForEach(seat => seat.Attach(host));
+        _seat = builder?.Setups.OfType<HostSetup>().FirstOrDefault()?.Seat;
+        _seat?.Host = host;
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public void Dispose() => _seats.ForEach(seat => seat.Withdraw());
+    public void Dispose() => _seat?.Withdraw();
 }

@@ -30,7 +30,7 @@ internal static class ShopSetup
         string database = $"provider-name = SQLite.MS, connection-string = {JsonSerializer.Serialize(connectionString)}";
         return akka.AddHocon($$"""
             akka.persistence {
-              journal { plugin = akka.persistence.journal.sql, sql { {{database}}, replay-filter.mode = off } }
+              journal { plugin = akka.persistence.journal.sql, sql { {{database}} } }
               snapshot-store { plugin = akka.persistence.snapshot-store.sql, sql { {{database}} } }
             }
             """, HoconAddMode.Prepend).AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append);

@@ -8,7 +8,9 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Plugin;
 using Akka.Consensus.Telemetry;
+using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Consensus;
 
@@ -23,7 +25,9 @@ public sealed class Consensus : IExtension
     internal Consensus(ExtendedActorSystem system)
     {
         system.Settings.InjectTopLevelFallback(DefaultConfig());
+        system.Settings.InjectTopLevelFallback(SqlPluginDefaults.For(system.Settings.Config));
         Settings = ConsensusSettings.Create(system.Settings.Config);
+        HostCheck.Run(system);
         var unexpanded = DataDirectoryPath.Warnings(system.Settings.Config, "data-dir", "witness-dir");
         foreach (var warning in MisplacedSettings.Warnings(system.Settings.Config).Concat(unexpanded))
             system.ConsensusLog().Warning("{0}", warning);
@@ -51,10 +55,7 @@ public sealed class Consensus : IExtension
         if (isVoter)
         {
             CheckVoter(cluster);
-            MisplacedSettings.RefuseUnprotected(system.Settings.Config);
-            foreach (var warning in Secrets.Warnings(system.Settings.Config))
-                system.ConsensusLog().Warning("{0}", warning);
-            UntrustedMode.Check(system, Settings);
+            Protections.Require(system.Settings.Config, system.Settings.Setup.Get<DotNettySslSetup>().Value);
             Remoting.BoundAddress.Log(system);
             if (!Association.IsAnswered(system))
                 system.ConsensusLog().Warning(
@@ -72,7 +73,6 @@ public sealed class Consensus : IExtension
                 + "If this process is that node, set its Name (akka.consensus.name).", Settings.DataDirectory);
         }
 
-        ReplayFilterCheck.Start(system);
         var active = ActiveTransactions.Get(system);
         Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers, Settings)), TransactionsActor.Name);
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");

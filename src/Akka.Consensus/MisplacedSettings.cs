@@ -40,13 +40,13 @@ internal static partial class MisplacedSettings
     /// <exception cref="ConsensusConfigurationException">A secret or a setting of TLS is ignored, and nothing replaces it.</exception>
     public static void RefuseUnprotected(Config system)
     {
-        if (Find(system).FirstOrDefault(stray => stray.IsOurs && IsMissingProtection(system, stray.Key)) is { } ignored)
+        if (Find(system).FirstOrDefault(stray => stray.IsOurs && Protections.IsMissing(system, stray.Key)) is { } ignored)
             throw new ConsensusConfigurationException($"{ignored.Message} A voter does not start without the protection that it provides.");
         foreach (var key in new[] { Secrets.OperatorKey, Secrets.GroupKeyKey, "tls.certificate" })
         {
             // Akka reads a list as no text at all.
             if (system.GetValue($"{Section}.{key}") is { } value && value.IsArray() && value.GetArray().Count > 0
-                && IsMissingProtection(system, key))
+                && Protections.IsMissing(system, key))
                 throw new ConsensusConfigurationException($"{Section}.{key} is a list. Write it as one string, in quotation marks.");
         }
     }
@@ -58,15 +58,6 @@ internal static partial class MisplacedSettings
         if (hasFixedId && system.HasPath(Voters) && system.GetInt(Voters) != ReferenceConfig.Read().GetInt(Voters))
             yield return $"The setting {Voters} has no effect on a node with a node-id. Change the voters with `akka-consensus members`.";
     }
-
-    private static bool IsMissingProtection(Config system, string key) => key switch
-    {
-        Secrets.OperatorKey or Secrets.GroupKeyKey => Secrets.TextOf(system, key).Length == 0,
-        "tls.certificate" => string.IsNullOrEmpty(system.GetString($"{Section}.{key}", "")),
-        "tls.allowed-names" => !string.IsNullOrEmpty(system.GetString($"{Section}.tls.certificate", ""))
-            && system.GetStringList($"{Section}.{key}", []).Count == 0,
-        _ => false,
-    };
 
     private static IEnumerable<Stray> Find(Config system) =>
         from leaf in Leaves(system.Root, [])

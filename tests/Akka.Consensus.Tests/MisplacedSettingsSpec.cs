@@ -1,9 +1,6 @@
 using Akka.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests;
@@ -64,32 +61,13 @@ public sealed class MisplacedSettingsSpec : TestBed
         Assert.Empty(MisplacedSettings.Warnings(Parse(hocon)));
     }
 
-    [Theory]
-    [InlineData("operator-secret = sesame", "fewer than 16 characters")]
-    [InlineData("group-key = off", "fewer than 16 characters")]
-    [InlineData("operator-secret = \"${THE_SECRET_OF_THE_OPERATORS}\"", "placeholder")]
-    public void A_secret_that_can_be_guessed_should_cause_a_warning(string setting, string problem) =>
-        Assert.Contains(problem, Assert.Single(Secrets.Warnings(Parse($"akka.consensus.{setting}"))), StringComparison.Ordinal);
-
-    [Theory]
-    [InlineData("AKKA_CONSENSUS_OPERATORSECRET", Secret, "", true)]
-    [InlineData("AKKA__CONSENSUS__GROUP_KEY", Secret, "", true)]
-    [InlineData("AKKA_CONSENSUS_OPERATOR_SECRET", "", "", true)]
-    [InlineData("Consensus__OperatorSecret", Secret, "akka.consensus.operator-secret = X", false)]
-    [InlineData("KAFKA_GROUP_KEY", Secret, "", false)]
-    public void A_variable_that_supplies_no_secret_should_cause_a_warning(string name, string value, string hocon, bool warns) =>
-        Assert.Equal(warns, Secrets.Ignored(Parse(hocon), "variable", [new(name, value)]).Any());
-
     [Fact]
     public async Task A_voter_in_a_host_should_log_the_warnings()
     {
-        var appSettings = new ConfigurationBuilder().AddInMemoryCollection([new("Akka:Consensus:OperatorSecret", Secret)]).Build();
+        var host = await StartMemberAsync(akka => akka.AddHocon("akka.election-timeout = 5s", HoconAddMode.Prepend)
+            .WithConsensus(new ConsensusOptions { NodeId = "node-1", Members = ["node-1"], DataDirectory = Folder }));
 
-        var host = await StartAsync("akka.election-timeout = 5s, akka.consensus.group-key = short",
-            services => services.AddSingleton<IConfiguration>(appSettings));
-
-        foreach (var expected in new[] { "akka.election-timeout has no", "group-key has fewer", "Akka:Consensus:OperatorSecret has no" })
-            await UntilAsync(() => host.Problems().Any(warning => warning.Contains(expected, StringComparison.Ordinal)));
+        await UntilAsync(() => host.Problems().Any(warning => warning.Contains("akka.election-timeout has no", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -99,8 +77,4 @@ public sealed class MisplacedSettingsSpec : TestBed
     private static Config Parse(string hocon) => ConfigurationFactory
         .ParseString($"akka.loglevel = INFO\n{hocon.Replace("= X", $"= {Secret}", StringComparison.Ordinal)}")
         .WithFallback(Consensus.DefaultConfig());
-
-    private Task<IHost> StartAsync(string hocon, Action<IServiceCollection> services) =>
-        StartMemberAsync(akka => akka.AddHocon(hocon, HoconAddMode.Prepend)
-            .WithConsensus(new ConsensusOptions { NodeId = "node-1", Members = ["node-1"], DataDirectory = Folder }), before: services);
 }

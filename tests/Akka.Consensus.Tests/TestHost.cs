@@ -10,9 +10,12 @@ namespace Akka.Consensus.Tests;
 /// <summary>Builds generic hosts, without starting them, and looks into them.</summary>
 internal static class TestHost
 {
+    /// <summary>Development mode refuses the default environment, Production.</summary>
+    public static HostApplicationBuilderSettings Settings => new() { EnvironmentName = "Testing" };
+
     public static IHost Build(Action<HostApplicationBuilder> configure)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        var builder = Host.CreateEmptyApplicationBuilder(Settings);
         configure(builder);
         return builder.Build();
     }
@@ -43,7 +46,7 @@ internal static class TestHost
     public static Akka.Configuration.Config ConfigurationOf(Action<AkkaConfigurationBuilder> configure)
     {
         using var host = Create(configure);
-        return host.Services.GetRequiredService<AkkaConfigurationBuilder>().Configuration.Value;
+        return HostSetup.Of(host.Services.GetRequiredService<AkkaConfigurationBuilder>()).Configuration;
     }
 
     public static ActorSystem System(this IHost host) => host.Services.GetRequiredService<ActorSystem>();

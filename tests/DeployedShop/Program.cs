@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning).AddSimpleConsole(console =>
     (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss "));
+builder.Configuration["Consensus:InDatabase"] = "true";
 Samples.InDatabase(builder.Services, builder.Configuration);
 var app = builder.Build();
 Samples.AddVisitCounter(app.Services.GetRequiredService<AkkaConfigurationBuilder>()

@@ -120,7 +120,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         if (config.GetString("akka.consensus.journal.store", "") == Journal.JournalSettings.Plugin)
             config = config.WithFallback(Persistence.Sql.SqlPersistence.DefaultConfiguration);
         ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig()));
-        PlaintextListening.Refuse(config);
+        Protections.Require(config);
         return config;
     }
 

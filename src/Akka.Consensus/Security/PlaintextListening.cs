@@ -12,11 +12,13 @@ namespace Akka.Consensus;
 public static class PlaintextListening
 {
     private const string AllowKey = "akka.consensus.allow-plaintext";
+    private const string Generate = "Generate it with \"openssl rand -base64 32\".";
 
     /// <summary>
     /// Rejects a configuration in which a node listens beyond its own host without mutual TLS, unless
     /// <c>akka.consensus.allow-plaintext</c> is on. Both <c>akka.consensus.tls</c> and Akka's own TLS count, the latter only if it requires
-    /// and validates the peer's certificate. A voter also needs <c>akka.consensus.group-key</c>, because clients have certificates too.
+    /// and validates the peer's certificate. A voter also needs the group key and the operator secret, because clients have
+    /// certificates too.
     /// </summary>
     /// <param name="system">The complete configuration of an ActorSystem that uses Akka.Remote.</param>
     /// <exception cref="ConsensusConfigurationException">The configuration is rejected. The message says what to set.</exception>
@@ -36,25 +38,30 @@ public static class PlaintextListening
                 continue;
             if (!hasTls && !TransportCheck.HasAkkasMutualTls(system, transport, setup))
             {
-                throw new ConsensusConfigurationException(
-                    $"{transport}.hostname is '{host}', and without mutual TLS anyone who can reach that port can vote and acquire locks. "
-                    + "Set akka.consensus.tls (or Akka's enable-ssl with require-mutual-authentication, and without suppress-validation), "
-                    + "with a certificate for each node, or listen on 127.0.0.1. "
-                    + $"On a private network, you can set {AllowKey} = on instead.");
+                throw Refusal("without mutual TLS anyone who can reach that port can vote and acquire locks. Set Tls (akka.consensus.tls, "
+                    + "or Akka's enable-ssl with require-mutual-authentication, and without suppress-validation), with a certificate for "
+                    + "each node, or listen on 127.0.0.1. Options in appsettings.json count only if you pass their section to "
+                    + "WithConsensus.");
             }
 
-            if (IsVoter(system) && GroupKey.TextOf(system).Length == 0)
+            if (Protections.IsVoter(system) && Protections.IsMissing(system, Secrets.GroupKeyKey))
             {
-                throw new ConsensusConfigurationException(
-                    $"{transport}.hostname is '{host}', and without a group key any process that can connect there can vote, including "
-                    + $"clients. Set akka.consensus.group-key, or {GroupKey.Variable} in the environment, to the same value on every "
-                    + "member. Generate it with \"openssl rand -base64 32\".");
+                throw Refusal("without a group key any process that can connect there can vote, including clients. Set GroupKey "
+                    + $"(akka.consensus.group-key, or {GroupKey.Variable} in the environment) to the same value on every member. "
+                    + Generate);
             }
+
+            if (Protections.IsVoter(system) && Protections.IsMissing(system, Secrets.OperatorKey))
+            {
+                throw Refusal("without an operator secret every client can force-release locks and take backups. Set OperatorSecret "
+                    + $"(akka.consensus.operator-secret, or {LockClientSettings.OperatorSecretVariable} in the environment) to the same "
+                    + $"value on every voter. {Generate}");
+            }
+
+            ConsensusConfigurationException Refusal(string reason) => new($"{transport}.hostname is '{host}', and {reason} "
+                + $"On a private network, you can set AllowPlaintext ({AllowKey} = on) instead.");
         }
     }
-
-    private static bool IsVoter(Config system) =>
-        system.GetString("akka.consensus.node-id", "").Length > 0 || system.GetString("akka.consensus.name", "").Length > 0;
 
     private static bool IsLoopback(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase)

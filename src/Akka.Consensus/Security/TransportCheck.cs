@@ -53,6 +53,10 @@ internal static class TransportCheck
     /// <summary>Whether a transport's section enables Akka's own TLS.</summary>
     public static bool HasAkkasTls(Config system, string transport) => system.GetBoolean($"{transport}.enable-ssl", false);
 
+    /// <summary>Whether <c>akka.consensus.tls</c> is the only TLS that is set. Akka's transport does not read it.</summary>
+    public static bool NeedsOurs(Config system) =>
+        system.GetString($"{TlsSettings.Section}.certificate", "") is [_, ..] && !HasAkkasTls(system, Usual);
+
     /// <summary>Whether a transport is Akka's own, and admits only peers with a certificate that it has validated.</summary>
     /// <param name="system">The ActorSystem's configuration.</param>
     /// <param name="transport">The transport's section.</param>

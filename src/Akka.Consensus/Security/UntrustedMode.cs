@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Serialization;
 
@@ -46,13 +45,5 @@ public static class UntrustedMode
               proto = "{{typeof(ProtobufScreen).FullName}}, Akka.Consensus"
             }
             """);
-    }
-
-    /// <summary>Logs a warning if a voter in untrusted mode has no group key: it cannot tell another voter from a client.</summary>
-    internal static void Check(ActorSystem system, ConsensusSettings settings)
-    {
-        if (system.Settings.Config.GetBoolean("akka.remote.untrusted-mode", false) && !settings.HasGroupKey)
-            system.ConsensusLog().Warning("akka.consensus.group-key is not set, so anyone who can reach this voter's port can vote. "
-                + "Generate a key with \"openssl rand -base64 32\", and give it to every member.");
     }
 }

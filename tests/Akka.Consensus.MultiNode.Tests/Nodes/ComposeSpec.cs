@@ -32,7 +32,8 @@ public sealed class ComposeSpec
     [Fact(DisplayName = "Every variable of the compose file should be read by the tool, and not be duplicated by an option")]
     public void Every_variable_should_be_read()
     {
-        var known = TlsOptions.Variables.Append(AccessOptions.Variable).Append(GroupKey.Variable).Append("NODE_NAME").ToHashSet();
+        var known = TlsOptions.Variables.Append(AccessOptions.Variable).Append(GroupKey.Variable).Append("NODE_NAME")
+            .Append(LockClientSettings.OperatorSecretVariable).ToHashSet();
         foreach (var (name, service) in _file.Services)
         {
             Assert.All(service.Environment.Keys, v => Assert.Contains(v, known));
@@ -44,8 +45,8 @@ public sealed class ComposeSpec
     public void The_nodes_should_be_one_cluster()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
-        var tls = Certificates(folder).WithFallback(ConfigurationFactory.ParseString("akka.consensus.group-key = \"from the "
-            + "environment\""));
+        var tls = Certificates(folder)
+            .WithFallback("""akka.consensus { group-key = "from the environment", operator-secret = "from the environment" }""");
         foreach (var (name, service) in _file.Nodes)
         {
             var file = HoconSource.Read(service.OnHost(service.ValuesOf("--config").Single()));
@@ -62,12 +63,13 @@ public sealed class ComposeSpec
         Directory.Delete(folder, recursive: true);
     }
 
-    [Fact(DisplayName = "Only the nodes should have the group key, and they should not start without it")]
-    public void The_nodes_should_have_the_key()
+    [Theory(DisplayName = "Only the nodes should have the secrets, and they should not start without them")]
+    [InlineData(GroupKey.Variable)]
+    [InlineData(LockClientSettings.OperatorSecretVariable)]
+    public void The_nodes_should_have_the_key(string variable)
     {
-        Assert.Equal(_file.Nodes.Keys, _file.Services.Where(s => s.Value.Environment.ContainsKey(GroupKey.Variable)).Select(s => s.Key));
-        Assert.All(_file.Nodes.Values, n =>
-            Assert.StartsWith($"${{{GroupKey.Variable}:?", n.Environment[GroupKey.Variable], StringComparison.Ordinal));
+        Assert.Equal(_file.Nodes.Keys, _file.Services.Where(s => s.Value.Environment.ContainsKey(variable)).Select(s => s.Key));
+        Assert.All(_file.Nodes.Values, n => Assert.StartsWith($"${{{variable}:?", n.Environment[variable], StringComparison.Ordinal));
     }
 
     [Fact(DisplayName = "Each node should have its own journal volume, and each service a read-only certificate folder")]

@@ -15,7 +15,7 @@ public sealed class ClusterCommandsSpec : ClusteredHosts
     [Fact]
     public async Task An_operator_should_see_all_members_and_actors_and_remove_those_that_the_quorum_can_spare()
     {
-        var voter = await StartAsync(AddActors, "akka { cluster.app-version = \"2.1.0\", consensus.operator-secret = a-long-secret }");
+        var voter = await StartAsync(AddActors, "akka { cluster.app-version = \"2.1.0\", consensus.operator-secret = a-very-long-secret }");
         await UntilUpAsync(voter);
         await Task.WhenAll(Find<Runner>(voter).Ask("a", Patience), Find<ShardRegion>(voter).Ask("7", Patience),
             Find<ShardRegion>(voter).Ask("a-ö/b", Patience));
@@ -40,7 +40,7 @@ public sealed class ClusterCommandsSpec : ClusteredHosts
     [Fact]
     public async Task A_client_without_the_operator_secret_should_get_no_lock_that_removes_a_member()
     {
-        var voter = await StartAsync(hocon: "akka.consensus.operator-secret = a-long-secret");
+        var voter = await StartAsync(hocon: "akka.consensus.operator-secret = a-very-long-secret");
         await UntilUpAsync(voter);
         using var outsider = ActorSystem.Create("outsider", $$"""
             akka.actor.provider = remote
@@ -85,11 +85,8 @@ public sealed class ClusterCommandsSpec : ClusteredHosts
     {
         var voter = await StartAsync();
         await UntilUpAsync(voter);
-        var itself = Seed(NextAddress);
-        await StartAsync(akka => akka.AddHocon($"""
-            {itself}
-            akka.consensus.client.contact-points = ["{FirstAddress}"]
-            """, HoconAddMode.Prepend));
+        await StartAsync(akka => akka.AddHocon($"""akka.consensus.client.contact-points = ["{FirstAddress}"]""", HoconAddMode.Prepend)
+            .WithActors((system, _) => Cluster.Cluster.Get(system).Join(Cluster.Cluster.Get(system).SelfAddress)));
         var inspector = new ConsensusInspector(ReplicatedLocks.Get(voter.System()));
 
         await UntilAsync(async () => (await inspector.GetSummaryAsync()).Value is { IsHealthy: false, Problems: [var problem] }

@@ -86,12 +86,14 @@ public sealed class ClusteringSetupSpec
         Assert.StartsWith($"{path} has no lease", refused.Message, StringComparison.Ordinal);
     }
 
-    [Theory(DisplayName = "The start should fail if a later call undoes the provider or a lease")]
-    [InlineData("akka.cluster.downing-provider-class = \"\"", "WithConsensusDowning")]
-    [InlineData("akka.cluster.sharding.use-lease = \"\"", "akka.cluster.sharding.use-lease")]
-    public async Task An_unsafe_setting_should_fail_the_start(string setting, string named)
+    [Theory(DisplayName = "The start should fail if the application also chooses another way of downing")]
+    [InlineData(false, "akka.cluster.downing-provider-class is 'Shop.Downing, Shop'")]
+    [InlineData(true, "WithConsensusDowning")]
+    public async Task An_unsafe_setting_should_fail_the_start(bool hasOurResolver, string named)
     {
-        using var host = Create(akka => akka.AddHocon(setting, HoconAddMode.Prepend));
+        using var host = Create(akka => _ = hasOurResolver
+            ? akka.WithConsensusDowning()
+            : akka.AddHocon("akka.cluster.downing-provider-class = \"Shop.Downing, Shop\"", HoconAddMode.Append));
 
         var refused = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => host.StartAsync());
 
@@ -114,7 +116,7 @@ public sealed class ClusteringSetupSpec
 
     private static IHost Create(Action<AkkaConfigurationBuilder> configure)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        var builder = Host.CreateEmptyApplicationBuilder(TestHost.Settings);
         builder.Services.AddAkka("shop", akka => configure(akka
             .AddHocon("akka { loggers = [], stdout-loglevel = OFF, consensus.client.request-timeout = 30s }", HoconAddMode.Prepend)
             .AddHocon(ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig()), HoconAddMode.Append)

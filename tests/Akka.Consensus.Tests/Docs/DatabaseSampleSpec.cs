@@ -12,13 +12,14 @@ namespace Akka.Consensus.Tests.Docs;
 /// <summary>Runs the code of docs/start/database.md.</summary>
 [Collection(PostgresSeats.Name)]
 [Trait("Tier", "gate")]
-public sealed class DatabaseSampleSpec(PostgresServer server)
+public sealed class DatabaseSampleSpec(PostgresServer server) : TestBed
 {
     private readonly string _database = server.CreateDatabase();
 
     [Fact]
     public async Task Three_replicas_should_become_ready_voters_of_one_Akka_cluster()
     {
+        ManualCluster.WriteCertificates(Folder);
         var hosts = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => StartAsync()));
         try
         {
@@ -40,11 +41,15 @@ public sealed class DatabaseSampleSpec(PostgresServer server)
     private Task<IHost> StartAsync() => Task.Factory.StartNew(async () =>
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
-        builder.Configuration.AddCommandLine(["PublicHostName=127.0.0.1", $"ConnectionStrings:shop={server.ConnectionTo(_database)}"]);
+        builder.Configuration.AddJsonStream(ManualCluster.SettingsOf("docs/start/database.md")).AddCommandLine(
+        [
+            "PublicHostName=127.0.0.1", $"ConnectionStrings:shop={server.ConnectionTo(_database)}",
+            .. ManualCluster.Protections(Folder).Select(setting => $"Consensus:{setting}"),
+        ]);
         Samples.InDatabase(builder.Services, builder.Configuration);
         var host = builder.Build();
         host.Services.GetRequiredService<AkkaConfigurationBuilder>().AddHocon("""
-            akka { loglevel = OFF, stdout-loglevel = OFF, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            akka { loglevel = OFF, stdout-loglevel = OFF, remote.dot-netty.tcp.port = 0 }
             """, HoconAddMode.Prepend);
         await host.StartAsync();
         return host;

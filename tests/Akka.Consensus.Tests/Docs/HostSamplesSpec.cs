@@ -15,8 +15,11 @@ public sealed class HostSamplesSpec : TestBed
     [Fact(DisplayName = "Three of the manual's hosts should bootstrap a group, and grant a lock")]
     public async Task The_hosts_should_run()
     {
+        ManualCluster.WriteCertificates(Folder);
+        var tls = new ConsensusTlsOptions { Certificate = $"{Folder}/tls.crt", Key = $"{Folder}/tls.key", Authority = $"{Folder}/ca.crt" };
         var hosts = Enumerable.Range(0, 3).Select(i => Build(services => Samples.Configure(services, "127.0.0.1", FirstPort + i,
-            [.. Enumerable.Range(FirstPort, 3).Select(peer => $"127.0.0.1:{peer}")], $"shop-{i}", Path.Combine(Folder, $"{i}")))).ToList();
+            [.. Enumerable.Range(FirstPort, 3).Select(peer => $"127.0.0.1:{peer}")], $"shop-{i}", Path.Combine(Folder, $"{i}"),
+            tls, "the key of this test group", "the secret of this test group"))).ToList();
 
         foreach (var host in hosts)
             await StartHostAsync(host);

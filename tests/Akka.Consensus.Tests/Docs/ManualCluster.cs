@@ -24,7 +24,7 @@ public sealed class ManualCluster(Postgres.PostgresServer server) : TestBed
 
     public override async Task InitializeAsync()
     {
-        WriteCertificates();
+        WriteCertificates(Folder);
         _source = NpgsqlDataSource.Create(server.ConnectionTo(_database));
         await using (var db = new Samples.ShopDb(new DbContextOptionsBuilder<Samples.ShopDb>().UseNpgsql(_source).Options))
             await db.Database.EnsureCreatedAsync();
@@ -44,12 +44,10 @@ public sealed class ManualCluster(Postgres.PostgresServer server) : TestBed
         [
             $"Name=shop-{node}", $"DataDirectory={Folder}/{node}",
             $"Peers={string.Join(',', Enumerable.Range(FirstPort, 3).Select(port => $"127.0.0.1:{port}"))}", "SessionTimeToLive=1m",
-            $"Tls:Certificate={Folder}/tls.crt", $"Tls:Key={Folder}/tls.key", $"Tls:Authority={Folder}/ca.crt",
-            "GroupKey=the key of this test group", "OperatorSecret=the secret of this test group",
+            .. Protections(Folder),
             $"WitnessDirectory={Folder}/witness",
         ];
-        var shown = DocsSpec.Page("docs/start/production.md").Split("```json")[1].Split("```")[0];
-        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(shown)));
+        builder.Configuration.AddJsonStream(SettingsOf("docs/start/production.md"));
         builder.Configuration.AddCommandLine(["PublicHostName=127.0.0.1", .. settings.Select(setting => $"Consensus:{setting}")]);
         Samples.Production(builder.Services, builder.Configuration);
 
@@ -76,7 +74,16 @@ public sealed class ManualCluster(Postgres.PostgresServer server) : TestBed
         Samples.AddInvoiceHandler(services, akka, _source);
     }
 
-    private void WriteCertificates()
+    public static Stream SettingsOf(string page) =>
+        new MemoryStream(Encoding.UTF8.GetBytes(DocsSpec.Page(page).Split("```json")[1].Split("```")[0]));
+
+    public static string[] Protections(string folder) =>
+    [
+        $"Tls:Certificate={folder}/tls.crt", $"Tls:Key={folder}/tls.key", $"Tls:Authority={folder}/ca.crt",
+        "GroupKey=the key of this test group", "OperatorSecret=the secret of this test group",
+    ];
+
+    public static void WriteCertificates(string folder)
     {
         using ECDsa caKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=ca", caKey, HashAlgorithmName.SHA256);
@@ -87,8 +94,8 @@ public sealed class ManualCluster(Postgres.PostgresServer server) : TestBed
         request = new CertificateRequest("CN=shop", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
         using var certificate = request.Create(ca, ca.NotBefore, ca.NotAfter, [1]);
-        File.WriteAllText($"{Folder}/ca.crt", ca.ExportCertificatePem());
-        File.WriteAllText($"{Folder}/tls.crt", certificate.ExportCertificatePem());
-        File.WriteAllText($"{Folder}/tls.key", key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllText($"{folder}/ca.crt", ca.ExportCertificatePem());
+        File.WriteAllText($"{folder}/tls.crt", certificate.ExportCertificatePem());
+        File.WriteAllText($"{folder}/tls.key", key.ExportPkcs8PrivateKeyPem());
     }
 }

@@ -16,7 +16,7 @@ public sealed class ReadmeSamplesSpec
     [Fact]
     public async Task The_singleton_and_the_transaction_should_run_on_a_voter_for_development()
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        var builder = Host.CreateEmptyApplicationBuilder(TestHost.Settings);
         builder.Services.AddAkka("shop", akka =>
         {
             Samples.AddBilling(akka.WithConsensusForDevelopment());

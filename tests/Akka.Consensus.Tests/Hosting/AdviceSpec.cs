@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster.Sharding;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
@@ -8,7 +7,6 @@ using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Serialization;
 using Akka.Hosting;
-using Manual;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -72,34 +70,6 @@ public sealed class AdviceSpec : TestBed
         var client = await StartAsync(new ConsensusOptions());
 
         Assert.Matches("^The quorum could not be confirmed(?!.*tolerate).*this process", await CheckAsync(client));
-    }
-
-    [Theory]
-    [InlineData("repair-by-discard-old", 1)]
-    [InlineData("off", 0)]
-    public async Task Shards_on_the_SQL_journal_should_cause_one_warning_of_the_replay_filter(string mode, int warnings)
-    {
-        const string Remedy = "akka.persistence.journal.sql.replay-filter.mode = off";
-        var host = await StartAsync(new ConsensusOptions(), $$"""
-            akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [], retry-interval = 200ms }
-            akka.persistence.journal.plugin = akka.persistence.journal.sql
-            akka.persistence.journal.sql {
-              provider-name = SQLite.MS, connection-string = {{Quoted($"Data Source={Folder}/events.db;Pooling=false")}}
-              replay-filter.mode = {{mode}}
-            }
-            """);
-        await UntilAsync(() => Cluster.Cluster.Get(host.System()).SelfMember.Status == Cluster.MemberStatus.Up);
-        var sharding = ClusterSharding.Get(host.System());
-        Assert.Empty(Lines(host, Remedy));
-
-        var region = await sharding.StartAsync("account", id => Props.Create<Samples.Account>(id), sharding.Settings,
-            HashCodeMessageExtractor.Create(1, message => message as string));
-
-        await UntilAsync(() => Lines(host, Remedy).Count == warnings);
-        Assert.Empty(ParticipantProblems.Of(host.System()).Degrading);
-
-        await region.Ask<long>("ada", Patience);
-        Assert.Equal((warnings, warnings), (Lines(host, Remedy).Count, ParticipantProblems.Of(host.System()).Degrading.Count()));
     }
 
     [Theory]
@@ -169,6 +139,5 @@ public sealed class AdviceSpec : TestBed
     /// <summary>Without options, the host runs plain Akka.</summary>
     private Task<IHost> StartAsync(ConsensusOptions? options, string hocon = "") =>
         StartMemberAsync(akka => (options is null ? akka : akka.WithConsensus(options))
-            .AddHocon($"akka.cluster {{ {TestCluster.Swift} }}\n{hocon}", HoconAddMode.Prepend)
-            .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append), place: Hosts.Count);
+            .AddHocon($"akka.cluster {{ {TestCluster.Swift} }}\n{hocon}", HoconAddMode.Prepend), place: Hosts.Count);
 }

@@ -32,7 +32,7 @@ public sealed class AkkaVersionSpec
 
     private static async Task StartHostAsync()
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        var builder = Host.CreateEmptyApplicationBuilder(TestHost.Settings);
         builder.Services.AddAkka("shop", akka => akka.WithConsensusForDevelopment());
         using var host = builder.Build();
         await host.StartAsync();

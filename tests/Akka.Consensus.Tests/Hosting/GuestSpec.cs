@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Consensus.Client;
 using Akka.Consensus.Hosting;
@@ -8,8 +7,6 @@ using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
@@ -31,7 +28,10 @@ public sealed class GuestSpec : TestBed
         var with = Flatten(voter.System().Settings.Config.Root, "").ToDictionary();
         Assert.Empty(voter.Problems());
 
-        Assert.Equal(["akka.cluster.roles", Hook], without.Keys.Where(key => without[key] != with[key]).Order(StringComparer.Ordinal));
+        // Akka.Hosting passes its provider beside the configuration.
+        Assert.Equal(plain.System().Settings.ProviderClass, voter.System().Settings.ProviderClass);
+        Assert.Equal(["akka.actor.provider", "akka.cluster.roles", Hook],
+            without.Keys.Where(key => without[key] != with[key]).Order(StringComparer.Ordinal));
         Assert.Equal("off", with[Hook]);
 
         // Our own keys, and the defaults of Akka.Persistence, which the roles use.
@@ -48,30 +48,6 @@ public sealed class GuestSpec : TestBed
         Assert.Equal(TcpTransport.ClassName, config.GetString(Transport));
         Assert.Contains("Akka.Consensus", config.GetString("akka.scheduler.implementation"), StringComparison.Ordinal);
         Assert.Equal(TimeSpan.FromSeconds(4), config.GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause"));
-    }
-
-    [Theory(DisplayName = "Our TLS should select our transport, whether it is configured before WithConsensus or after")]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Our_TLS_should_select_our_transport(bool isBefore)
-    {
-        var tls = ConfigurationFactory.ParseString("akka.consensus.tls.certificate = node.pem");
-        using var host = TestHost.Create(akka => akka.AddHocon(isBefore ? tls : Config.Empty, HoconAddMode.Prepend).WithConsensus()
-            .AddHocon(isBefore ? Config.Empty : tls, HoconAddMode.Prepend));
-
-        _ = host.Services.GetServices<IHostedService>();
-
-        Assert.Equal(TcpTransport.ClassName,
-            host.Services.GetRequiredService<AkkaConfigurationBuilder>().Configuration.Value.GetString(Transport));
-    }
-
-    [Fact(DisplayName = "A service with locks that would be stopped after Akka should be named in a warning")]
-    public async Task A_service_that_outlives_its_locks_should_be_named()
-    {
-        var host = await StartMemberAsync(akka => Vote(akka, "node-1"),
-            before: services => services.AddHostedService<EarlyService>());
-
-        await UntilAsync(() => host.Problems().Any(w => w.Contains("EarlyService stops after", StringComparison.Ordinal)));
     }
 
     [Theory(DisplayName = "A voter without passive connections should answer an outside client with either setting, and warn")]
@@ -173,9 +149,4 @@ public sealed class GuestSpec : TestBed
     private void Vote(AkkaConfigurationBuilder akka, params string[] members) =>
         akka.WithConsensus(new ConsensusOptions { NodeId = members[0], Members = members, DataDirectory = Folder })
             .AddHocon("akka.consensus.client.session-ttl = 1m", HoconAddMode.Prepend);
-
-    private sealed class EarlyService(IReplicatedLocks locks) : BackgroundService
-    {
-        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.FromResult(locks.Session);
-    }
 }

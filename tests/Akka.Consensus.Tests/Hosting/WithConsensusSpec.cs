@@ -86,18 +86,14 @@ public sealed class WithConsensusSpec(WithConsensusSpec.Voter voter) : IClassFix
         await host.StopAsync();
     }
 
-    [Fact(DisplayName = "A host should fail to start if its voter's cluster roles were overwritten or it has no cluster")]
-    public async Task A_voter_that_lost_its_roles_should_keep_the_host_from_starting()
+    [Fact(DisplayName = "A host should fail to start if its voter has no cluster")]
+    public async Task A_voter_without_a_cluster_should_keep_the_host_from_starting()
     {
         var options = new ConsensusOptions { NodeId = "node-1", Members = ["node-1"] };
-        using var early = TestHost.Create(akka => akka
-            .WithRemoting("127.0.0.1", 0).WithConsensus(options).WithClustering(new ClusterOptions { Roles = ["shop"] }));
         using var alone = TestHost.Create(akka => akka.WithRemoting("127.0.0.1", 0).WithConsensus(options));
 
-        var lostRoles = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => early.StartAsync());
         var noCluster = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => alone.StartAsync());
 
-        Assert.Contains("WithConsensus after WithClustering", lostRoles.Message, StringComparison.Ordinal);
         Assert.Contains("Call WithClustering", noCluster.Message, StringComparison.Ordinal);
     }
 

@@ -28,16 +28,6 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
         Assert.Equal("127.0.0.1", Cluster.Cluster.Get(group.Host.System()).SelfAddress.Host);
     }
 
-    [Fact]
-    public async Task A_group_for_development_should_refuse_another_host_name()
-    {
-        using var host = TestHost.Create(akka => akka.WithConsensusForDevelopment().WithRemoting("localhost", 0));
-
-        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => host.StartAsync());
-
-        Assert.Contains("hostname is 'localhost'", refusal.Message, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(typeof(IConsensusRegister))]
     [InlineData(typeof(IReplicatedStateMachines))]
@@ -116,7 +106,7 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
     public async Task Workers_should_survive_a_failure_and_a_loss_and_end_before_the_ActorSystem()
     {
         var seen = new Seen();
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        var builder = Host.CreateEmptyApplicationBuilder(TestHost.Settings);
 
         // An ordinary hosted service that is registered first would stop after the ActorSystem.
         builder.Services.AddSingleton<ILogger<Worker>>(seen);

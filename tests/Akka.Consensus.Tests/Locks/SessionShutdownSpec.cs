@@ -45,7 +45,7 @@ public sealed class SessionShutdownSpec : TestBed
 
     private IHost CreateHost()
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        var builder = Host.CreateEmptyApplicationBuilder(TestHost.Settings);
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = ERROR, consensus.client.leave-timeout = 100ms }", HoconAddMode.Prepend)
             .WithConsensusForDevelopment(options => options.DataDirectory = Folder).WithConsensusClustering());

@@ -26,7 +26,6 @@ public sealed class SeatHostSpec : TestBed
     private const string Generator = "GetDocument.Insider";
     private const string Reuse = "akka.remote.dot-netty.tcp.tcp-reuse-addr";
 
-    // The lease keeps its defaults. Akka compares merged configurations up to their first difference, which must not hide an early read.
     private const string Times = $$"""
         akka.cluster { {{TestCluster.Swift}} }
         akka.consensus.client { request-timeout = 1m, session-ttl = 1m }
@@ -47,22 +46,6 @@ public sealed class SeatHostSpec : TestBed
             services => services.AddHostedService(_ => new Step(CreateDatabase)), program));
 
         Assert.True(await TokenAsync(host) > 0);
-    }
-
-    [Fact]
-    public async Task An_application_that_reads_its_id_and_roles_early_should_get_those_of_its_node()
-    {
-        CreateDatabase();
-        var host = Create();
-        var early = host.Services.GetRequiredService<AkkaConfigurationBuilder>().Configuration.Value;
-        var (id, roles) = (early.GetString("akka.consensus.node-id"), early.GetStringList("akka.cluster.roles"));
-
-        await StartAsync(host);
-
-        Assert.Equal(id, Consensus.Get(host.System()).Settings.NodeId.Value);
-        Assert.Equal(roles.Order(), Cluster.Cluster.Get(host.System()).SelfRoles.Order());
-        Assert.Contains("back", roles);
-        Assert.Equal(ConfigurationFactory.Default().GetString("akka.version"), host.System().Settings.ConfigVersion);
     }
 
     [Fact]
@@ -250,8 +233,8 @@ public sealed class SeatHostSpec : TestBed
                 .WithSqlPersistence(Connection, Provider)
                 .AddHocon($"{Silent}{AbruptEnd}{Times}", HoconAddMode.Prepend);
             var folder = data ?? Path.Combine(Folder, Guid.NewGuid().ToString("N"));
-            akka.WithConsensus(new ConsensusOptions { InDatabase = true, DataDirectory = folder, TakeoverWait = TimeSpan.FromHours(1) },
-                program);
+            akka.WithConsensus(new ConsensusOptions { InDatabase = true, DataDirectory = folder, TakeoverWait = TimeSpan.FromHours(1) });
+            HostSetup.Of(akka).Seat.Program = program;
             further?.Invoke(akka);
         });
     });

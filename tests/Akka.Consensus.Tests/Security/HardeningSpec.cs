@@ -59,7 +59,7 @@ public sealed class HardeningSpec
     [InlineData(false, "akka.remote.dot-netty.tcp.hostname = 10.0.0.1, akka.consensus.allow-plaintext = on")]
     [InlineData(false, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, transport-class = \"Akka.Consensus.Remoting.TcpTransport, "
         + "Akka.Consensus\" }\n"
-        + "akka.consensus { node-id = a, group-key = b, tls { certificate = a.pem, authority = b.pem } }")]
+        + "akka.consensus { node-id = a, group-key = b, operator-secret = c, tls { certificate = a.pem, authority = b.pem } }")]
     [InlineData(true, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, transport-class = \"Akka.Consensus.Remoting.TcpTransport, "
         + "Akka.Consensus\" }\n"
         + "akka.consensus { node-id = a, tls { certificate = a.pem, authority = b.pem } }")]

@@ -151,7 +151,7 @@ internal sealed class SeatPlugins : IDisposable
             return config.GetConfig(id);
         throw new ConsensusConfigurationException("akka.consensus.in-database needs the journal and the snapshot store of "
             + $"Akka.Persistence.Sql, but {(id.Length > 0 ? $"'{id}' is not a {type}" : "one of them is not configured")}. Call "
-            + $"WithSqlPersistence before WithConsensus, or name the plugin in akka.consensus.journal.{key}.");
+            + $"WithSqlPersistence, or name the plugin in akka.consensus.journal.{key}.");
     }
 
     /// <summary>Initializing locks the application's whole table on PostgreSQL, so it is done only if something is missing.</summary>

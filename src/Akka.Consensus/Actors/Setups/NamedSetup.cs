@@ -25,7 +25,7 @@ internal sealed class NamedSetup(Config config) : NodeSetup(config)
         {
             throw new ConsensusConfigurationException("akka.consensus.name is set, so this node's id comes from its data directory. Do not "
                 + "set akka.consensus.node-id. "
-                + "Create the ActorSystem with Consensus.Identify(config), or call WithConsensus after the name is configured.");
+                + "Create the ActorSystem with Consensus.Identify(config), or call WithConsensus.");
         }
     }
 

@@ -27,7 +27,10 @@ internal sealed class SessionLease : IDisposable
     }
 
     /// <summary>The number of locks that the session holds now.</summary>
-    public int CountHeld() => _handles.Count(h => h.Value.State is LockState.Held or LockState.Suspended);
+    public int CountHeld() => Held.Count();
+
+    /// <summary>The locks that the session holds now.</summary>
+    public IEnumerable<LockHandle> Held => _handles.Select(h => h.Value).Where(h => h.State is LockState.Held or LockState.Suspended);
 
     /// <summary>The session.</summary>
     public SessionId Session { get; }

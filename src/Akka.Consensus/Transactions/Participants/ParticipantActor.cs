@@ -392,7 +392,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <returns>Whether the participant may start.</returns>
     private bool CheckState()
     {
-        var ofJournal = _checks.JudgeJournal(OwnRecovery.HasSkippedNumbers, Wiring.Settings.IsForDevelopment);
+        var ofJournal = _checks.JudgeJournal(Wiring.Settings.IsForDevelopment);
         var result = OwnRecovery.Complete(ofJournal.And(_checks.JudgeShard()));
         if (result.Problem is not null)
         {

@@ -17,7 +17,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
             + "other messages to different shards, so an entity can run twice. Let ShardId depend only on the entity id.")
         : RecoveryResult.Sound;
 
-    public RecoveryResult JudgeJournal(bool hasGaps, bool isForDevelopment)
+    public RecoveryResult JudgeJournal(bool isForDevelopment)
     {
         var config = context.System.Settings.Config;
         var plugin = OperationAdapters.JournalOf(actor, config);
@@ -39,10 +39,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
                     + "for example with WithSqlPersistence. For development, call WithConsensusForDevelopment.");
         }
 
-        if (role.StableName is null || ReplayFilterCheck.FindProblem(config, plugin) is not { } problem)
-            return result;
-        Problems.Report(problem, degrades: true);
-        return hasGaps ? RecoveryResult.Unusable($"Some of its events were not replayed. {problem}") : result;
+        return result;
     }
 
     /// <returns>Why the participant must vote no; null if it need not.</returns>

@@ -14,7 +14,6 @@ internal static partial class Inventory
     public static void AddProducts(AkkaConfigurationBuilder akka, string connectionString, Func<string, Props> propsOfProduct) => akka
         .WithSqlPersistence(connectionString, LinqToDB.ProviderName.PostgreSQL15,
             journalBuilder: journal => journal.AddWriteEventAdapter<StockTagger>("stock", [typeof(Adjusted)]))
-        .AddHocon("akka.persistence.journal.sql.replay-filter.mode = off", HoconAddMode.Prepend)
         .WithJsonSerializer<IStockData>(identifier: 7002)       // keep the serializer that your events already have
         .WithShardRegion<Stock>("product", propsOfProduct, HashCodeMessageExtractor.Create(maxNumberOfShards: 50, _ => null),
             new ShardOptions { Role = "stock", StateStoreMode = StateStoreMode.DData, HandOffStopMessage = new StopProduct() });

@@ -9,7 +9,8 @@ namespace Manual;
 
 internal static partial class Samples
 {
-    public static void Configure(IServiceCollection services, string address, int port, string[] peers, string name, string folder)
+    public static void Configure(IServiceCollection services, string address, int port, string[] peers, string name, string folder,
+        ConsensusTlsOptions tls, string groupKey, string operatorSecret)
     {
         // sample begin
         services.AddReplicatedLocks();
@@ -22,6 +23,9 @@ internal static partial class Samples
                 Peers = peers,                                    // such as ["shop-0:4053", "shop-1:4053", "shop-2:4053"]
                 BootstrapNodes = ["shop-0", "shop-1", "shop-2"],  // the first three voters
                 DataDirectory = folder,                           // on this replica's own durable disk
+                Tls = tls,                                        // its certificate, its key, and your CA
+                GroupKey = groupKey,                              // two secrets, the same on all replicas
+                OperatorSecret = operatorSecret,
             })
             .WithConsensusClustering());                          // your singletons and shards follow here
         // sample end

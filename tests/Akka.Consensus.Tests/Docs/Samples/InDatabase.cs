@@ -20,8 +20,7 @@ internal static partial class Samples
             .WithRemoting("0.0.0.0", 4053, publicHostname: configuration["PublicHostName"])
             .WithClustering()
             .WithSqlPersistence(configuration.GetConnectionString("shop")!, "PostgreSQL")
-            .AddHocon("akka.persistence.journal.sql.replay-filter.mode = off", HoconAddMode.Prepend)
-            .WithConsensus(options => options.InDatabase = true)  // after WithSqlPersistence
+            .WithConsensus(configuration.GetSection("Consensus"))
             .WithConsensusClustering()
             .WithConsensusReadinessCheck());
         // sample end

@@ -15,7 +15,6 @@ internal static partial class Samples
         akka.WithSqlPersistence(connectionString, LinqToDB.ProviderName.PostgreSQL15)
             .AddHocon("""
                 akka.persistence.journal.sql {
-                  replay-filter.mode = off
                   parallelism = 1                 # optional: one writer makes larger batches
                   use-clone-connection = off      # optional: a new connection costs less than a clone
                 }

@@ -11,7 +11,7 @@ internal static partial class Samples
     public static void AddBilling(AkkaConfigurationBuilder akka)
     {
         // sample begin
-        akka.WithConsensusClustering()                            // after WithClustering and WithConsensus
+        akka.WithConsensusClustering()
             .WithSingleton<Billing>("billing", Props.Create<Billing>());
         // sample end
     }

@@ -78,7 +78,7 @@ internal sealed class ParticipantRecovery
     public bool AwaitsRollback => IsConverting && Entity!.ExpectsFormerClass;
 
     /// <summary>Whether fewer events were replayed than the journal has numbers. The cause may be harmless.</summary>
-    public bool HasSkippedNumbers => _replay.Count < _actor.LastSequenceNr;
+    private bool HasSkippedNumbers => _replay.Count < _actor.LastSequenceNr;
 
     /// <summary>Whether the state already has the effect of the event that is being replayed.</summary>
     public bool IsInSnapshot => _actor.IsRecovering && _actor.LastSequenceNr <= _search.AppliedUpTo;

@@ -1,0 +1,60 @@
+using Akka.Actor;
+using Akka.DependencyInjection;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>Compares a node's settings with its host's environment and configuration, before the node grants a lock.</summary>
+internal static class HostChecks
+{
+    // Without one of these, a node would run with less protection, or outside its group.
+    private static readonly string[] Guarded =
+    [
+        "groupkey", "operatorsecret", "tlscertificate", "tlscheckname", "tlsallowednames", "name", "nodeid", "indatabase", "join", "group",
+        "environment",
+    ];
+
+    /// <param name="system">The host's ActorSystem.</param>
+    /// <param name="sections">The paths of the sections that were passed to <c>WithConsensus</c>.</param>
+    public static void Require(ActorSystem system, IEnumerable<string> sections)
+    {
+        var (config, services) = (system.Settings.Config, DependencyResolver.For(system).Resolver);
+        if (Protections.IsForDevelopment(config))
+        {
+            RefuseProduction(services.GetService<IHostEnvironment>());
+        }
+        else if (services.GetService<IConfiguration>() is { } configuration)
+        {
+            if (configuration is IConfigurationRoot root)
+                RefuseHiddenValues(root, sections);
+            if (Protections.IsVoter(config))
+                Protections.RefuseIgnored(config, "configuration entry", configuration.AsEnumerable());
+        }
+    }
+
+    private static void RefuseProduction(IHostEnvironment? host)
+    {
+        if (host?.IsProduction() == true)
+        {
+            throw new ConsensusConfigurationException("WithConsensusForDevelopment cannot run in the environment Production, because each "
+                + "replica would grant every lock. For development or a test, set DOTNET_ENVIRONMENT=Development, or call UseEnvironment. "
+                + "For one replica in production, call WithRemoting, WithClustering, WithConsensusClustering, and WithConsensus with "
+                + "Name = \"a\", Voters = 1, BootstrapNodes = [\"a\"], its own address in Peers, and a DataDirectory.");
+        }
+    }
+
+    /// <summary>Compose and similar tools turn a variable that is not set into an empty one, which hides the value of a file.</summary>
+    private static void RefuseHiddenValues(IConfigurationRoot root, IEnumerable<string> sections)
+    {
+        var guarded = sections.Append("akka:consensus").SelectMany(section => Guarded.Select(key => Secrets.Letters(section) + key));
+        foreach (var (key, _) in root.AsEnumerable().Where(entry => entry.Value is "" && guarded.Contains(Secrets.Letters(entry.Key))))
+        {
+            if (root.Providers.FirstOrDefault(source => source.TryGet(key, out var value) && value is [_, ..]) is { } hidden)
+            {
+                throw new ConsensusConfigurationException($"{key} is empty, which hides the value of {hidden}. Remove the empty entry, "
+                    + $"such as the environment variable {key.Replace(":", "__", StringComparison.Ordinal)}, or give it a value.");
+            }
+        }
+    }
+}
