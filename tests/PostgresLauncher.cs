@@ -81,7 +81,7 @@ internal sealed class PostgresLauncher(string folder)
     }
 
     /// <summary>Debian keeps the server's programs off <c>PATH</c>, in a folder for each version. Some may have links.</summary>
-    private static string Find(string program)
+    public static string Find(string program)
     {
         const string Debian = "/usr/lib/postgresql";
         var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [];

@@ -26,7 +26,8 @@ public sealed class ConsensusOptions
 
     /// <summary>
     /// Vouches that the journal's database keeps each commit although its settings say otherwise, as with Neon, which reports
-    /// <c>fsync = off</c>. If the database does lose a commit, a lock can have two holders.
+    /// <c>fsync = off</c>, or with asynchronous standbys that are never promoted. Without it, such a database is refused. If the database
+    /// does lose a commit, a lock can have two holders.
     /// </summary>
     public bool? AssumeDurable { get; set; }
 

@@ -45,14 +45,14 @@ public sealed class SqlServer
     }
 
     /// <returns>The name of an empty database.</returns>
-    public string CreateDatabase(bool readsSnapshots)
+    public string CreateDatabase()
     {
         var name = $"akka_consensus_{Guid.NewGuid():N}";
         Execute(Master, $"CREATE DATABASE {name}");
         try
         {
             // The default is on in Azure, and off elsewhere.
-            Execute(Master, $"ALTER DATABASE {name} SET READ_COMMITTED_SNAPSHOT {(readsSnapshots ? "ON" : "OFF")} WITH ROLLBACK IMMEDIATE");
+            Execute(Master, $"ALTER DATABASE {name} SET READ_COMMITTED_SNAPSHOT ON WITH ROLLBACK IMMEDIATE");
             return name;
         }
         catch (SqlException)

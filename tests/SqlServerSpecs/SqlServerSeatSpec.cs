@@ -3,9 +3,11 @@ using Xunit;
 namespace Akka.Consensus.Tests.Seats;
 
 /// <summary>Seats on SQL Server. Each spec has a database of its own.</summary>
-public abstract class SqlServerSeatSpec(SqlServer server, bool readsSnapshots) : SeatSpec
+[Collection(SqlServerSeats.Name)]
+[Trait("Tier", "long")]
+public sealed class SqlServerSeatSpec(SqlServer server) : SeatSpec
 {
-    private readonly string _database = server.CreateDatabase(readsSnapshots);
+    private readonly string _database = server.CreateDatabase();
 
     protected override string Provider => "SqlServer";
 
@@ -31,16 +33,6 @@ public abstract class SqlServerSeatSpec(SqlServer server, bool readsSnapshots) :
 
     protected override void AllowInserts() => Execute("ALTER TABLE journal DROP CONSTRAINT refuse");
 }
-
-/// <summary>With READ_COMMITTED_SNAPSHOT, as the manual recommends.</summary>
-[Collection(SqlServerSeats.Name)]
-[Trait("Tier", "long")]
-public sealed class SnapshotReadsSeatSpec(SqlServer server) : SqlServerSeatSpec(server, readsSnapshots: true);
-
-/// <summary>Without it, a read waits for locks, and the parts of one statement may see different moments.</summary>
-[Collection(SqlServerSeats.Name)]
-[Trait("Tier", "long")]
-public sealed class LockingReadsSeatSpec(SqlServer server) : SqlServerSeatSpec(server, readsSnapshots: false);
 
 /// <summary>Runs one spec at a time, because dropping a database clears all connection pools.</summary>
 [CollectionDefinition(Name)]

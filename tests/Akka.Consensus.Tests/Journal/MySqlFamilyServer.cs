@@ -12,6 +12,8 @@ public abstract class MySqlFamilyServer : IAsyncLifetime
     private Process? _server;
     private int _databases;
 
+    public int Port => _port;
+
     protected abstract string Program { get; }
 
     protected abstract string[] Options { get; }

@@ -125,6 +125,12 @@ public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
     protected override string Unreachable => $"Data Source={Path.Combine(_folder, "absent", "application.db")}";
 
     [Fact]
+    public void An_old_plugin_should_be_refused_by_name() => Assert.StartsWith(
+        "Akka.Persistence.Sql 1.5.70 is not supported. Reference the package Akka.Persistence.Sql, 1.5.73 or later",
+        Assert.Throws<ConsensusConfigurationException>(() => PluginConnector.RequireVersion(new Version(1, 5, 70, 0))).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
     public async Task Ten_starts_should_switch_one_file_to_WAL_together()
     {
         using var together = new Barrier(10);
@@ -210,6 +216,26 @@ public sealed class PostgresPluginDatabaseSpec(PostgresServer server) : PluginDa
             + "current_setting('statement_timeout'), current_setting('application_name'))", connection);
         Assert.Equal("10s 70s akka-consensus", show.ExecuteScalar());
         Assert.Equal(1, new NpgsqlConnectionStringBuilder(connection.ConnectionString).MinPoolSize);
+    }
+
+    [Fact]
+    public void The_voter_should_connect_through_a_unix_socket()
+    {
+        var folder = Directory.CreateTempSubdirectory("akka-consensus-socket-").FullName;
+        var local = new PostgresLauncher(folder);
+        local.Create("shared_buffers = 16MB", $"unix_socket_directories = '{folder.Replace(@"\", @"\\", StringComparison.Ordinal)}'");
+        try
+        {
+            var own = Database($"Host={folder};Username=postgres").VoterConnectionString(isJournal: true);
+
+            Database($"{own};Pooling=false").RequireDurable();
+            Assert.DoesNotContain("Keepalive", own, StringComparison.Ordinal);
+        }
+        finally
+        {
+            local.Kill();
+            Directory.Delete(folder, recursive: true);
+        }
     }
 
     [Fact]

@@ -3,6 +3,8 @@ using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Journal.Postgres;
+using Microsoft.Data.Sqlite;
 using Microsoft.SqlServer.TransactSql.ScriptDom;
 using Xunit;
 
@@ -49,6 +51,25 @@ public sealed class SqlServerDialectSpec
     [Fact]
     public void The_parsers_should_refuse_another_dialect() =>
         Assert.NotEmpty(ErrorsOf(new PostgresDialect().FindTable(new JournalNames(null, "journal", "id", "number", "bytes"))));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_database_without_snapshot_reads_should_be_refused_even_if_it_is_vouched_for(bool readsSnapshots)
+    {
+        using var server = new SqliteConnection("Data Source=:memory:");
+        server.CreateFunction("DB_NAME", () => "shop");
+        server.CreateFunction("DATABASEPROPERTYEX", (string _, string _) => "READ_WRITE");
+        server.Open();
+        server.Query($"""
+            ATTACH ':memory:' AS sys; CREATE TABLE sys.databases AS
+            SELECT 'shop' AS name, 'DISABLED' AS delayed_durability_desc, {readsSnapshots} AS is_read_committed_snapshot_on
+            """);
+
+        var remedy = Dialect.FindLoss(server, assumeDurable: true)?.Split(": ")[^1];
+
+        Assert.Equal(readsSnapshots ? null : SqlServerDialect.EnableSnapshotReads, remedy);
+    }
 
     [Fact]
     public void No_pool_should_pause_after_a_failed_login() => Assert.All([Dialect.VoterPool, Dialect.CheckSuffix],

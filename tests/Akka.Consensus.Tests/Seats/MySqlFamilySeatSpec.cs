@@ -40,6 +40,15 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
     }
 
     [Fact]
+    public async Task A_binary_log_that_is_not_synced_should_be_refused_until_the_operator_vouches_for_it()
+    {
+        Execute("SET GLOBAL sync_binlog = 0");
+
+        Assert.Contains("sync_binlog is 0", (await Assert.ThrowsAsync<JournalException>(() => StartAsync())).Message);
+        await (await StartAsync("journal.assume-durable = on")).TokenAsync();
+    }
+
+    [Fact]
     public void A_missing_database_should_be_recognized()
     {
         using var plugins = SeatStartSpec.PluginsOf(PluginVoterSpec.Plugins(Provider, $"{Connection};Database=missing"));
@@ -103,7 +112,7 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
     public override async Task DisposeAsync()
     {
         await base.DisposeAsync();
-        Execute("SET GLOBAL sql_mode = DEFAULT");
+        Execute("SET GLOBAL sql_mode = DEFAULT, GLOBAL sync_binlog = 1");
     }
 
     protected override object? Execute(string sql) => MySqlFamilyServer.Execute(Connection, sql);

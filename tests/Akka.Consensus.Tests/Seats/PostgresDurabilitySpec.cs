@@ -1,8 +1,10 @@
+using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Postgres;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Npgsql;
 using Npgsql.Replication;
 using Xunit;
@@ -48,30 +50,85 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
     }
 
     [Fact]
-    public async Task The_store_postgresql_should_warn_of_asynchronous_standbys_and_accept_a_server_that_is_vouched_for()
+    public void The_store_postgresql_should_warn_of_asynchronous_standbys_unless_the_server_is_vouched_for()
     {
-        var settings = new JournalSettings(JournalSettings.PostgreSql, server.ConnectionTo(_database), Folder, "default/node-1");
-        await using var standby = new PhysicalReplicationConnection(Connection);
-        await standby.Open();
+        using var pair = new PostgresWithStandby();
+        var settings = new JournalSettings(JournalSettings.PostgreSql, pair.ConnectionTo("postgres"), Folder, "default/node-1");
         using (var store = PostgresStore.Open(settings))
             Assert.Contains(Asynchronous, store.Notice, StringComparison.Ordinal);
-
-        await SetAsync("fsync", "off");
 
         using var vouched = PostgresStore.Open(settings with { AssumeDurable = true });
         Assert.Null(vouched.Notice);
     }
 
     [Fact]
-    public async Task A_seat_should_warn_once_of_asynchronous_standbys_and_start()
+    public async Task A_seat_should_be_refused_beside_an_asynchronous_standby_until_the_operator_vouches_for_it()
     {
-        await using var standby = new PhysicalReplicationConnection(Connection);
-        await standby.Open();
+        using var pair = new PostgresWithStandby();
+
+        var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync(connection: pair.ConnectionTo("postgres")));
+
+        Assert.All([Asynchronous, Vouched], words => Assert.Contains(words, refusal.Message, StringComparison.Ordinal));
+        await using var replica = await StartAsync(Vouched, pair.ConnectionTo("postgres"));
+        await replica.TokenAsync();
+        Assert.DoesNotContain(replica.Log, line => line.Contains(Asynchronous, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_standby_that_appears_later_should_degrade_health_until_it_is_synchronous()
+    {
+        using var pair = new PostgresWithStandby();
+        pair.CutOffStandby();
+        await using var replica = await StartAsync(connection: pair.ConnectionTo("postgres"));
+        await replica.TokenAsync();
+
+        pair.ReattachStandby();
+
+        await UntilAsync(async () => (await HealthAsync()).Status == HealthStatus.Degraded);
+        Assert.All([Asynchronous, Vouched, "no replica can start"],
+            words => Assert.Contains(words, replica.Consensus.JournalProblem, StringComparison.Ordinal));
+        await UntilAsync(() => replica.Consensus.Peers.Database.FindProblem(new(replica.Id)) == replica.Consensus.JournalProblem);
+        await UntilAsync(async () => (await replica.CheckAsync(ReadinessHealthCheck.Name)).Status != HealthStatus.Unhealthy);
+        await replica.TokenAsync();
+        pair.MakeSynchronous();
+        await UntilAsync(async () => (await HealthAsync()).Status == HealthStatus.Healthy);
+        Assert.Single(replica.Log, line => line.Contains(Asynchronous, StringComparison.Ordinal));
+
+        Task<HealthReportEntry> HealthAsync() => replica.CheckAsync(SessionHealthCheck.Name);
+    }
+
+    [Fact]
+    public async Task A_client_that_replays_nothing_should_be_no_standby_under_any_name()
+    {
+        await using var archiver = new PhysicalReplicationConnection($"{Connection};Application Name=archive");
+        await archiver.Open();
 
         await using var replica = await StartAsync();
 
         await replica.TokenAsync();
-        Assert.Single(replica.Log, line => line.Contains(Asynchronous, StringComparison.Ordinal));
+        Assert.DoesNotContain(replica.Log, line => line.Contains(Asynchronous, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_ordinary_user_should_recognize_a_base_backup_under_any_name()
+    {
+        server.Execute(_database, $"CREATE USER {_database}_user");
+        using var connection = Open($"Username={_database}_user");
+        var program = PostgresLauncher.Find("pg_basebackup");
+        using var backup = System.Diagnostics.Process.Start(program, ["--max-rate=32k", "--checkpoint=fast", "--no-slot", "-D",
+            Path.Combine(Folder, "backup"), "-d", $"host=127.0.0.1 port={server.Port} user=postgres application_name=nightly"]);
+        try
+        {
+            await UntilAsync(() => server.Execute(_database,
+                "SELECT count(*) = 2 AND min(application_name) = max(application_name) FROM pg_stat_replication") is true);
+
+            Assert.Null(PostgresChecks.FindLossRisk(connection));
+        }
+        finally
+        {
+            backup.Kill(entireProcessTree: true);
+            await backup.WaitForExitAsync();
+        }
     }
 
     [Fact]
@@ -125,8 +182,8 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
         return connection;
     }
 
-    private Task<Replica> StartAsync(string settings = "") =>
-        Replica.StartAsync(akka => akka.WithSqlPersistence(server.ConnectionTo(_database), "PostgreSQL"), Folder, settings);
+    private Task<Replica> StartAsync(string settings = "", string? connection = null) =>
+        Replica.StartAsync(akka => akka.WithSqlPersistence(connection ?? server.ConnectionTo(_database), "PostgreSQL"), Folder, settings);
 
     private SoleVoter PluginVoter(string settings = "") => new(Path.Combine(Folder, "voter"), $"journal.store = plugin, {settings}",
         further: PluginVoterSpec.Plugins("PostgreSQL", server.ConnectionTo(_database)));

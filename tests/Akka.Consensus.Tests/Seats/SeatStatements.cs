@@ -15,7 +15,9 @@ internal sealed class SeatStatements : IDisposable
 
     public SeatStatements(Config plugins, string group = "default", StatementInterceptor? interceptor = null)
     {
-        Plugins = new SeatPlugins(plugins, ActorSystemSetup.Empty, new JournalSettings(JournalSettings.File, "", "", ""), group);
+        // Some specs begin with an asynchronous standby.
+        var settings = new JournalSettings(JournalSettings.File, "", "", "") { AssumeDurable = true };
+        Plugins = new SeatPlugins(plugins, ActorSystemSetup.Empty, settings, group);
         Plugins.Prepare();
         (Events, Snapshots) = (Plugins.OpenEvents("statements"), Plugins.OpenSnapshots());
         _runner = new StatementRunner(Events, Snapshots, Plugins.Format)

@@ -14,7 +14,7 @@ internal sealed class DatabaseStatus
 
     private volatile Response? _last;
 
-    /// <param name="loss">The report of lost rows that the database holds; null for none.</param>
+    /// <param name="loss">The report of lost rows that the database holds, or of a risk to lose some; null for none.</param>
     public void NoteResponse(string? loss) => _last = new Response(Clock.Now, loss);
 
     /// <returns>Null if there is no problem, or the node has no seat.</returns>

@@ -21,6 +21,7 @@ internal sealed class KeeperThread
     private readonly bool _isBorrowed;
     private readonly Dictionary<Loan, KeeperThread> _borrowed = [];
     private readonly PluginEvents _events;
+    private readonly StallWatch _stalls = new();
 
     // The node closes Snapshots before the release, which may have to write a snapshot again.
     private readonly PluginSnapshots _rewrites;
@@ -100,6 +101,9 @@ internal sealed class KeeperThread
 
     public StatementRunner RunnerFor(PluginEvents events) => RunnerFor(events, Snapshots);
 
+    /// <summary>The runner of the journal's one thread. If that is stuck while the database works, the hold ends.</summary>
+    public StatementRunner WatchedRunnerFor(PluginEvents events) => RunnerFor(events, Snapshots, _stalls);
+
     /// <summary>Connects the node that runs on the seat.</summary>
     public void Attach(ISeatUser node)
     {
@@ -150,11 +154,12 @@ internal sealed class KeeperThread
         }
     }
 
-    private StatementRunner RunnerFor(PluginEvents events, PluginSnapshots snapshots) =>
+    private StatementRunner RunnerFor(PluginEvents events, PluginSnapshots snapshots, StallWatch? stalls = null) =>
         new(events, snapshots, Plugins.Format)
         {
             Gate = _gate,
             Changed = Publish,
+            Stalls = stalls,
             ExecuteDirectly = Plugins.ExecuteDirectly,
             Interceptor = Plugins.Interceptor,
         };
@@ -197,6 +202,7 @@ internal sealed class KeeperThread
                 read.Status = (_node?.Status ?? NodeStatus.Starting) with { UnixTime = DateTime.UtcNow - DateTime.UnixEpoch };
                 break;
             case NotifyNode:
+                EndIfStuck();
                 _node?.Stepped();
                 break;
             case FindExited search:
@@ -209,6 +215,17 @@ internal sealed class KeeperThread
                 for (var isWoken = _wakeUp.Wait(pause.Length * (pause.IsRandom ? Random.Shared.NextDouble() : 1)); isWoken;)
                     isWoken = _wakeUp.Wait(0);
                 break;
+        }
+    }
+
+    /// <summary>The seat would stay held without a vote. Ending the hold is safe, because the group takes it for a crash.</summary>
+    private void EndIfStuck()
+    {
+        if (Read(holder => holder.View.IsConnected && holder.View.HasWaited(_stalls.Since(holder.View.Now), _settings.TakeoverWait)))
+        {
+            Lose(new JournalException("The journal of this process has been stuck for akka.consensus.seats.takeover-wait, although the "
+                + "database responds on another connection. Restart the process. If this recurs, check the network, the database's locks, "
+                + "and whether the application exhausts the thread pool."));
         }
     }
 

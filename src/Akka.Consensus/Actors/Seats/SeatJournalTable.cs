@@ -6,7 +6,7 @@ namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>The rows of a seat's present id. The roles read them from the core's copy, which the primary has confirmed.</summary>
 internal sealed class SeatJournalTable(PluginEvents events, KeeperThread keeper, Seat seat)
-    : PluginJournalTable(events.Thread, keeper.RunnerFor(events), keeper.Journal, keeper.Plugins.Format)
+    : PluginJournalTable(events.Thread, keeper.WatchedRunnerFor(events), keeper.Journal, keeper.Plugins.Format)
 {
     public FormerRows Former => field ??= new FormerRows(seat, keeper.Journal, Runner);
 

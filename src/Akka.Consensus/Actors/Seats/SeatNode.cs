@@ -59,7 +59,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         }
 
         if (failure is null)
-            Peers.Database.NoteResponse(_loss);
+            Peers.Database.NoteResponse(_loss ?? keeper.Plugins.LossRisk);
 
         if (wait is null)
         {

@@ -18,6 +18,7 @@ internal static class SeatOpening
         var seat = await keeper.Opened.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         log.Info("This process holds the seat {0}, as the node {1}.", seat.Name, seat.Id);
         _ = Task.Run(new LoneOutageCheck(system, consensus, keeper).RunAsync);
+        new DurabilityWatch(keeper, log).Start();
         CreateFolder(settings.DataDirectory);
         foreach (var warning in keeper.Plugins.Warnings)
             log.Warning("{0}", warning);

@@ -68,6 +68,9 @@ internal sealed class SeatPlugins : IDisposable
     /// <summary>The form of the payloads. Every write must take its payload from here, so that none is cut off.</summary>
     public PluginFormat Format { get; } = new() { IsPlain = true };
 
+    /// <summary>What <see cref="InspectAgain"/> has last found; null for nothing.</summary>
+    public string? LossRisk { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     public StatementInterceptor? Interceptor => _setup.Get<StatementInterceptor>().Value;
 
     private PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
@@ -83,6 +86,8 @@ internal sealed class SeatPlugins : IDisposable
         Add(_snapshots, _snapshotDatabase, own.SnapshotsId);
         Database.RequireDurable();
         _snapshotDatabase.RequireDurable();
+        Database.RequireNoLossRisk();
+        _snapshotDatabase.RequireNoLossRisk();
         EnsureTable(_journal, Database.RequireUniqueIndex, () =>
         {
             FoundEmptyDatabase |= Database.IsEmpty();
@@ -96,23 +101,31 @@ internal sealed class SeatPlugins : IDisposable
         _snapshotTable ??= _snapshotDatabase.OpenTable(_prefix, keepsConnection: false, bytes);
         Warnings =
         [
-            .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindLossRisk()),
             .. PluginDatabase.Warnings(Database, _snapshotDatabase, database => database.FindOutageRisk()),
             .. WarnOfFormerSnapshots(),
             .. Format.FitTo(Database, _snapshotDatabase),
         ];
     }
 
+    /// <summary>Looks for a standby, or another risk of a loss, that has appeared since <see cref="Prepare"/>.</summary>
+    /// <exception cref="IOException">A database cannot be reached.</exception>
+    public void InspectAgain()
+    {
+        var found = Find(Database, _journalTable!)
+            ?? (Database.SharesDatabase(_snapshotDatabase) ? null : Find(_snapshotDatabase, _snapshotTable!));
+        LossRisk = found is null ? null : $"{found} Until then, running replicas continue, but no replica can start.";
+
+        static string? Find(PluginDatabase database, DirectTable table) =>
+            database.FindLossRisk(table) is { } risk ? $"The database of {database.Owner} {risk}" : null;
+    }
+
     /// <summary>Starts a thread that uses the journal plugin. Close it before this is disposed.</summary>
     public PluginEvents OpenEvents(string thread) =>
-        new(new PluginThread(thread, _system, Plugins.JournalFor(PluginSections.Own.JournalId)) { Pool = Database.Pool }, _prefix);
+        new(OpenThread(thread, Database, pool => Plugins.JournalFor(IdOf(PluginSections.Own.JournalId, pool))), _prefix);
 
     /// <summary>The same for the snapshot plugin.</summary>
-    public PluginSnapshots OpenSnapshots()
-    {
-        var plugin = Plugins.SnapshotStoreFor(PluginSections.Own.SnapshotsId);
-        return new(new PluginThread(ISnapshotTable.ThreadName, _system, plugin) { Pool = _snapshotDatabase.Pool }, _prefix);
-    }
+    public PluginSnapshots OpenSnapshots() => new(OpenThread(ISnapshotTable.ThreadName, _snapshotDatabase,
+        pool => Plugins.SnapshotStoreFor(IdOf(PluginSections.Own.SnapshotsId, pool))), _prefix);
 
     /// <summary>Closes the plugins' connections once they are idle. A voter must not, because it may not get another one.</summary>
     public void CloseIdleConnections()
@@ -145,6 +158,8 @@ internal sealed class SeatPlugins : IDisposable
         _ = _system.Terminate();
     }
 
+    private static string IdOf(string plugin, int pool) => pool == 0 ? plugin : $"{plugin}-{pool}";
+
     private static Config SectionOf(Config config, string id, string type, string key)
     {
         if (id.Length > 0 && config.GetString($"{id}.class", "").Split(',')[0].Trim() == type)
@@ -176,6 +191,9 @@ internal sealed class SeatPlugins : IDisposable
             require();
         }
     }
+
+    private PluginThread OpenThread(string name, PluginDatabase database, Func<int, IActorRef> instances) =>
+        new(name, _system, instances(0)) { Pool = database.Pool, Instances = instances };
 
     private void Check(CheckRows check)
     {
@@ -220,9 +238,12 @@ internal sealed class SeatPlugins : IDisposable
         var connection = database.VoterConnectionString(isJournal: database == Database);
         var isPrivateSqlite = section.GetString("provider-name", "") == "SQLite.MS"
             && connection?.Contains("shared", StringComparison.OrdinalIgnoreCase) == false;
-        var changes = $"read-isolation-level = {(isPrivateSqlite ? "read-uncommitted" : "read-committed")}\n"
-            + (connection is null ? "" : $"connection-string = {SettingValues.Quoted(connection)}\n");
-        _system.Settings.InjectTopLevelFallback(PluginSections.Copy(section, id, changes, OfApplication));
+        for (var pool = 0; pool < PluginPool.Count; pool++)
+        {
+            var changes = $"read-isolation-level = {(isPrivateSqlite ? "read-uncommitted" : "read-committed")}\n"
+                + (database.Pool.ConnectionStringOf(pool) is { } own ? $"connection-string = {SettingValues.Quoted(own)}\n" : "");
+            _system.Settings.InjectTopLevelFallback(PluginSections.Copy(section, IdOf(id, pool), changes, OfApplication));
+        }
     }
 
     private void CreateTables(string id, string owner, Func<PersistenceExtension, IActorRef> start, Action<PluginThread> ask)

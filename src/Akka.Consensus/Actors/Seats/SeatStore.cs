@@ -34,7 +34,8 @@ internal sealed class SeatStore : IJournalStore
 
     /// <summary>Includes a loss of rows only if it was not repaired.</summary>
     public string? Problem => _table.Problem ?? Keeper.Problem
-        ?? (Keeper.Read(holder => holder.View.Table.Loss) is { RolledBackIn: > 0 } ? Keeper.RecordedLoss : null);
+        ?? (Keeper.Read(holder => holder.View.Table.Loss) is { RolledBackIn: > 0 } ? Keeper.RecordedLoss : null)
+        ?? Keeper.Plugins.LossRisk;
 
     public JournalHold Hold => Keeper.Hold;
 

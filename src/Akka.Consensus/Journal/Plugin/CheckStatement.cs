@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Globalization;
 using Akka.Consensus.Core.Seats;
 
@@ -63,18 +62,18 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
 
     /// <summary>Fills in the results.</summary>
     /// <param name="check">The statement.</param>
-    /// <param name="reader">Is at its only row.</param>
+    /// <param name="row">The values of its only row.</param>
     /// <param name="deserialize">Turns the stored form of a row into its content.</param>
-    public static void Read(CheckRows check, DbDataReader reader, Func<byte[], byte[]> deserialize)
+    public static void Read(CheckRows check, object[] row, Func<byte[], byte[]> deserialize)
     {
         const int FirstOfRanges = 4, OfEachRange = 3;
         (check.HasUpdated, check.HasStandby) = (Number(0) > 0, Number(3) > 0);
         if (check is CheckSeats seats)
-            (seats.Number, seats.Row) = (Number(1), reader.IsDBNull(2) ? null : deserialize(reader.GetFieldValue<byte[]>(2)));
+            (seats.Number, seats.Row) = (Number(1), row[2] is DBNull ? null : deserialize((byte[])row[2]));
         foreach (var (range, at) in check.Ranges.Select((range, i) => (range, FirstOfRanges + (i * OfEachRange))))
             (range.Count, range.Highest, range.Trimmed) = (Number(at), Number(at + 1), Number(at + 2));
 
-        long Number(int column) => reader.IsDBNull(column) ? 0 : Convert.ToInt64(reader.GetValue(column), CultureInfo.InvariantCulture);
+        long Number(int column) => row[column] is DBNull ? 0 : Convert.ToInt64(row[column], CultureInfo.InvariantCulture);
     }
 
     private string Count(int i)

@@ -28,6 +28,10 @@ internal static class DatabaseErrors
         _ => CodeOf(failure) is (MySql, 1049) or (SqlServer, 4060) || IsMissingDatabase(failure.InnerException),
     };
 
+    /// <summary>Whether a driver's message says that its pool had no free connection. No driver has a code for that.</summary>
+    public static bool IsPoolTimeout(string message) => message.Contains("Max Pool Size", StringComparison.OrdinalIgnoreCase)
+        || message.Contains("pooled connections are in use", StringComparison.Ordinal);
+
     /// <summary>Which rule of a table has forbidden an update, as a sentence; null for any other failure.</summary>
     /// <remarks>PostgreSQL names a publication only in the error's detail, which Npgsql hides.</remarks>
     public static string? FindDenial(Exception failure) => ((failure as DbException)?.SqlState, CodeOf(failure)) switch

@@ -14,6 +14,9 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
 {
     private const int ReadSeconds = 10;
 
+    // After its timeout, a driver takes up to 2 s to cancel the statement.
+    private const int CancelSeconds = 3;
+
     // PostgreSQL would plan for each range of numbers. Without knowing the stream, it may prefer to read the whole table.
     private const string PlanOnce = """
         SELECT set_config(name, CASE name WHEN 'plan_cache_mode' THEN 'force_generic_plan' ELSE 'off' END, false)
@@ -21,10 +24,7 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
         """;
 
     private readonly Lock _gate = new();
-    private PluginConnector.Lease? _lease;
-    private CommitWatch? _commits;
-    private bool _prepares;
-    private bool _isLastOfPool;
+    private Link? _link;
     private bool _hasFailed;
     private bool _isDisposed;
 
@@ -40,25 +40,62 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
     /// <exception cref="IOException">The statement has failed, or its commit was cancelled.</exception>
     public void Execute(CheckRows check)
     {
+        var seconds = (int?)check.Update?.Timeout.TotalSeconds ?? ReadSeconds;
+        Use(check, link => CheckStatement.Read(check, link.Connection.Run(LimitOf(seconds), connection =>
+        {
+            object[] row = [];
+            if (link.Commits is null)
+                return Run(connection, check, seconds, link.Prepares);
+            link.Commits.Commit(() => row = Run(connection, check, seconds, link.Prepares));
+            return row;
+        }), Deserialize));
+    }
+
+    /// <summary>Runs other queries on the same connection.</summary>
+    /// <returns>Null after <see cref="Dispose"/>.</returns>
+    /// <exception cref="IOException">A query has failed.</exception>
+    public string? Query(Func<DbConnection, string?> query)
+    {
+        string? result = null;
+        lock (_gate)
+        {
+            if (!_isDisposed)
+                Use(check: null, link => result = link.Connection.Run(LimitOf(ReadSeconds), query));
+        }
+
+        return result;
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+            Close();
+        }
+    }
+
+    private static TimeSpan LimitOf(int seconds) => TimeSpan.FromSeconds(seconds + CancelSeconds);
+
+    private void Use(CheckRows? check, Action<Link> use)
+    {
         lock (_gate)
         {
             var keeps = false;
             try
             {
-                var connection = (_lease ?? Open()).Connection;
-                if (_commits is null)
-                    Run(connection, check);
-                else
-                    _commits.Commit(() => Run(connection, check));
-                keeps = KeepsConnection && !_isDisposed && !_isLastOfPool;
+                var link = _link ?? Open();
+                use(link);
+                keeps = KeepsConnection && !_isDisposed && !link.IsLastOfPool;
             }
             catch (Exception failure) when (failure is not IOException { InnerException: not null })
             {
-                var denial = check.Update is not null && _lease is not null ? DatabaseErrors.FindDenial(failure) : null;
-                (check.IsDenied, _hasFailed) = (denial is not null, true);
+                var denial = check?.Update is not null && _link is not null ? DatabaseErrors.FindDenial(failure) : null;
+                check?.IsDenied = denial is not null;
+                _hasFailed = true;
 
                 // Our pool does not reset a connection, and MySQL's drivers would leave the failed transaction open.
-                if (UsesPool && _lease is not null)
+                if (UsesPool && _link is not null)
                     pool.ClearOwn();
                 Close();
                 throw Explain(failure, denial);
@@ -72,15 +109,6 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
         }
     }
 
-    public void Dispose()
-    {
-        lock (_gate)
-        {
-            _isDisposed = true;
-            Close();
-        }
-    }
-
     private IOException Explain(Exception failure, string? denial)
     {
         var message = connector.Explain(failure).Message;
@@ -89,37 +117,40 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
         return new IOException(UsesPool ? pool.NoteFailure(failure, message) : message, failure);
     }
 
-    private PluginConnector.Lease Open()
+    private Link Open()
     {
-        var lease = connector.Open(connectionString);
-        (_lease, _commits, _prepares) = (lease, null, false);
-
-        // The plugin shares the pool of the application's DataOptions, and needs a connection too.
-        _isLastOfPool = connectionString is null && PluginPool.HasOneConnection(lease.Connection.ConnectionString);
+        var opened = _link = new Link(UsesPool ? pool.Open() : connector.Open(connectionString));
 
         // The name may lead to another server now. The plugin must follow, even if the former primary still answers its reads.
         if (_hasFailed && !UsesPool)
             pool.ClearOwn();
         _hasFailed = false;
-        var type = lease.Connection.GetType();
+        return _link = opened.Connection.Run(LimitOf(ReadSeconds), connection => Prepare(opened, connection));
+    }
+
+    private Link Prepare(Link link, DbConnection connection)
+    {
+        // The plugin shares the pool of the application's DataOptions, and needs a connection too.
+        link = link with { IsLastOfPool = connectionString is null && PluginPool.HasOneConnection(connection.ConnectionString) };
+        var type = connection.GetType();
         if (type.Name != "NpgsqlConnection")
-            return lease;
-        (_commits = new CommitWatch()).Watch(lease.Connection);
+            return link;
+        var commits = new CommitWatch();
+        commits.Watch(connection);
 
         // Planning takes PostgreSQL longer than the statement. But a pooler may give a prepared statement's name to other clients too.
         // It invents a process id, since no server process belongs to the connection.
-        _prepares = KeepsConnection && connectionString is not null && Equals(type.GetProperty("ProcessID")?.GetValue(lease.Connection),
-            lease.Connection.QueryWithin(ReadSeconds, "SELECT pg_backend_pid()"));
-        if (_prepares)
-            lease.Connection.QueryWithin(ReadSeconds, PlanOnce);
-        return lease;
+        var prepares = KeepsConnection && connectionString is not null && Equals(type.GetProperty("ProcessID")?.GetValue(connection),
+            connection.QueryWithin(ReadSeconds, "SELECT pg_backend_pid()"));
+        if (prepares)
+            connection.QueryWithin(ReadSeconds, PlanOnce);
+        return link with { Commits = commits, Prepares = prepares };
     }
 
-    private void Run(DbConnection connection, CheckRows check)
+    private object[] Run(DbConnection connection, CheckRows check, int seconds, bool prepares)
     {
         using var command = connection.CreateCommand();
-        command.CommandText = statement.TextOf(check);
-        command.CommandTimeout = (int?)check.Update?.Timeout.TotalSeconds ?? ReadSeconds;
+        (command.CommandText, command.CommandTimeout) = (statement.TextOf(check), seconds);
         foreach (var (name, value) in statement.ParametersOf(check))
         {
             var parameter = command.CreateParameter();
@@ -127,34 +158,29 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
             command.Parameters.Add(parameter);
         }
 
-        if (_prepares)
+        if (prepares)
             command.Prepare();
 
         // A commit that fails does so after the result.
         using var reader = command.ExecuteReader();
-        var isAnswered = false;
+        object[]? row = null;
         do
         {
-            for (; reader.Read(); isAnswered = true)
-                CheckStatement.Read(check, reader, Deserialize);
+            while (reader.Read())
+                reader.GetValues(row = new object[reader.FieldCount]);
         }
         while (reader.NextResult());
-        if (!isAnswered)
-            throw new InvalidDataException("The server has returned no result");
+        return row ?? throw new InvalidDataException("The server has returned no result");
     }
 
     private void Close()
     {
-        (var lease, _lease) = (_lease, null);
-        try
-        {
-            if (UsesPool)
-                pool.NoteUse();
-            lease?.Dispose();
-        }
-        catch (Exception broken) when (broken is DbException or IOException)
-        {
-            // The statement has its own result, and the connection is gone either way.
-        }
+        (var link, _link) = (_link, null);
+        if (UsesPool)
+            pool.NoteUse();
+        link?.Connection.Dispose();
     }
+
+    /// <summary>An open connection, and what is known about it.</summary>
+    private sealed record Link(TimedConnection Connection, CommitWatch? Commits = null, bool Prepares = false, bool IsLastOfPool = false);
 }

@@ -10,6 +10,10 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
 
     public override string VoterPool => "Minimum Pool Size=0;Connection Reset=false" + (hasApplicationName ? $";{Application}" : "");
 
+    // MySql.Data implements this option with a call that only Windows has.
+    public override string KeepAlive(DbConnection connection) =>
+        connection.GetType().Namespace is "MySqlConnector" ? $"Keepalive={KeepAliveSeconds};" : "";
+
     public override string Quote(string name) => $"`{name}`";
 
     // A schema is a database here, and linq2db ignores the name.

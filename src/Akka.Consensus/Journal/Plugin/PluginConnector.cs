@@ -12,6 +12,8 @@ internal sealed class PluginConnector
     private const BindingFlags Direct = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.DoNotWrapExceptions;
 
+    private static readonly Version OldestPlugin = new(1, 5, 73);
+
     private readonly object? _dataOptions;
 
     // The type of the driver's connections; null until one was opened.
@@ -19,9 +21,10 @@ internal sealed class PluginConnector
 
     /// <param name="plugin">The plugin's own section.</param>
     /// <param name="setup">May contain <c>DataOptions</c>, which replace the section's connection string.</param>
-    /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing.</exception>
+    /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing, or too old.</exception>
     public PluginConnector(Config plugin, ActorSystemSetup setup)
     {
+        RequireVersion(PluginType("SqlPersistence").Assembly.GetName().Version!);
         IsJournal = !plugin.GetString("class", "").Contains("SqlSnapshotStore", StringComparison.Ordinal);
         var defaults = PluginType("SqlPersistence").GetField(IsJournal ? "DefaultJournalConfiguration" : "DefaultSnapshotConfiguration");
         Owner = IsJournal ? "the journal plugin" : "the snapshot plugin";
@@ -46,18 +49,30 @@ internal sealed class PluginConnector
     /// <summary>Null if the application has given <c>DataOptions</c>.</summary>
     public string? ConnectionString { get; }
 
-    /// <summary>Lends an open connection.</summary>
-    /// <param name="connectionString">Null for the <c>DataOptions</c>.</param>
-    /// <param name="use">Runs statements.</param>
-    /// <exception cref="IOException">The database cannot be reached, or a statement has failed.</exception>
-    /// <exception cref="ConsensusConfigurationException">The provider, the driver or the connection string cannot work.</exception>
-    public T Use<T>(string? connectionString, Func<DbConnection, T> use)
+    /// <summary>Our package does not reference the plugin, so NuGet cannot enforce its version.</summary>
+    /// <exception cref="ConsensusConfigurationException">The plugin is too old.</exception>
+    public static void RequireVersion(Version plugin)
     {
-        var lease = Open(connectionString);
+        if (plugin < OldestPlugin)
+        {
+            throw new ConsensusConfigurationException($"Akka.Persistence.Sql {plugin.ToString(3)} is not supported. Reference the package "
+                + $"Akka.Persistence.Sql, {OldestPlugin} or later, in your application. It also works with an older "
+                + "Akka.Persistence.Sql.Hosting.");
+        }
+    }
+
+    /// <summary>Whether both plugins are known to use the same database.</summary>
+    public bool SharesDatabase(PluginConnector other) =>
+        ConnectionString == other.ConnectionString && Equals(_dataOptions, other._dataOptions);
+
+    /// <summary>Runs statements on an open connection, and closes it.</summary>
+    /// <exception cref="IOException">A statement has failed.</exception>
+    public T Use<T>(TimedConnection connection, Func<DbConnection, T> use)
+    {
         try
         {
-            using (lease)
-                return use(lease.Connection);
+            using (connection)
+                return connection.Run(TimedConnection.LongestCall, use);
         }
         catch (Exception failure) when (failure is not ConsensusConfigurationException)
         {
@@ -65,27 +80,31 @@ internal sealed class PluginConnector
         }
     }
 
-    /// <inheritdoc cref="Use"/>
-    public Lease Open(string? connectionString)
+    /// <param name="connectionString">Null for the <c>DataOptions</c>.</param>
+    /// <exception cref="IOException">The database cannot be reached.</exception>
+    /// <exception cref="ConsensusConfigurationException">The provider, the driver or the connection string cannot work.</exception>
+    public TimedConnection Open(string? connectionString)
     {
-        IDisposable? owner = null;
+        var type = Load("LinqToDB.Data.DataConnection, linq2db");
+        var timed = new TimedConnection();
         try
         {
-            using var outside = AmbientTransaction.Suppress();
-            var type = Load("LinqToDB.Data.DataConnection, linq2db");
             object[] arguments = [connectionString is null ? _dataOptions! : OptionsFor(connectionString)];
-            owner = (IDisposable)Activator.CreateInstance(type, Direct, binder: null, arguments, culture: null)!;
 
             // linq2db 5 has only the property.
             var open = type.GetMethod("OpenDbConnection", Type.EmptyTypes) ?? type.GetProperty("Connection")?.GetMethod
                 ?? throw new MissingMethodException(type.Name, "OpenDbConnection");
-            var connection = (DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!;
-            _driver = connection.GetType();
-            return new Lease(connection, owner);
+            timed.Open(() => (IDisposable)Activator.CreateInstance(type, Direct, binder: null, arguments, culture: null)!, owner =>
+            {
+                var connection = (DbConnection)open.Invoke(owner, Direct, binder: null, [], culture: null)!;
+                _driver = connection.GetType();
+                return connection;
+            });
+            return timed;
         }
         catch (Exception failure) when (failure is not ConsensusConfigurationException)
         {
-            owner?.Dispose();
+            timed.Dispose();
 
             // linq2db itself loads the driver by reflection.
             var cause = failure is TargetInvocationException { InnerException: { } inner } ? inner : failure;
@@ -106,11 +125,11 @@ internal sealed class PluginConnector
     });
 
     /// <summary>The same for the application's pool. With <c>DataOptions</c>, only a connection tells which pool that is.</summary>
-    public void ClearPoolOfApplication() => TryClear(() =>
+    public void ClearPoolOfApplication() => TryClear(() => Use(Open(ConnectionString), connection =>
     {
-        using var lease = Open(ConnectionString);
-        ClearPoolOf(lease.Connection);
-    });
+        ClearPoolOf(connection);
+        return Done.Instance;
+    }));
 
     /// <summary>The pool stays as it is if the server is away, or the driver differs. The next failed write tries again.</summary>
     private static void TryClear(Action clear)
@@ -180,11 +199,5 @@ internal sealed class PluginConnector
     private static Type PluginType(string name) => Load($"Akka.Persistence.Sql.{name}, Akka.Persistence.Sql");
 
     private static Type Load(string name) => Type.GetType(name) ?? throw new ConsensusConfigurationException(
-        $"The type '{name}' is missing. Reference the package Akka.Persistence.Sql, 1.5.73 or later, in your application.");
-
-    /// <summary>An open connection, and the object of linq2db that closes it.</summary>
-    public sealed record Lease(DbConnection Connection, IDisposable Owner) : IDisposable
-    {
-        public void Dispose() => Owner.Dispose();
-    }
+        $"The type '{name}' is missing. Reference the package Akka.Persistence.Sql, {OldestPlugin} or later, in your application.");
 }

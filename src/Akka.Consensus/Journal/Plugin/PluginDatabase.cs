@@ -19,8 +19,8 @@ internal sealed class PluginDatabase
     private readonly PluginDialect? _dialect;
     private readonly bool _assumeDurable;
 
-    // The connection string of the voter's own pool on a server; null while it has none.
-    private volatile string? _own;
+    // Whether the voter has pools of its own on a server.
+    private volatile bool _hasOwnPool;
 
     private PluginDatabase(PluginConnector connector, bool assumeDurable)
     {
@@ -48,7 +48,7 @@ internal sealed class PluginDatabase
     /// <param name="plugin">The journal's or the snapshot store's own section, with or without the plugin's defaults.</param>
     /// <param name="setup">May contain the plugin's <c>DataOptions</c>.</param>
     /// <param name="assumeDurable">Whether the operator vouches for the database.</param>
-    /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing.</exception>
+    /// <exception cref="ConsensusConfigurationException">Akka.Persistence.Sql is missing, or too old.</exception>
     public static PluginDatabase Of(Config plugin, ActorSystemSetup setup, bool assumeDurable = false) =>
         new(new PluginConnector(plugin, setup), assumeDurable);
 
@@ -68,6 +68,14 @@ internal sealed class PluginDatabase
     {
         if (FindLoss() is { } problem)
             throw new JournalException($"The database of {Owner} {problem}");
+    }
+
+    /// <summary>Refuses a database that syncs each commit, but can still lose one.</summary>
+    /// <exception cref="JournalException">It has only asynchronous standbys, for example.</exception>
+    public void RequireNoLossRisk()
+    {
+        if (FindLossRisk() is { } risk)
+            throw new JournalException($"The database of {Owner} {risk}");
     }
 
     /// <summary>Refuses a journal table that would accept a second row with the same number, or half of a write.</summary>
@@ -123,10 +131,9 @@ internal sealed class PluginDatabase
     {
         // A connection that is kept must not take the only one of the pool.
         var unpooled = _connector.ConnectionString is { } given ? $"{Dialect.Adapt(given)};{Dialect.VoterPool};Pooling=false" : null;
-        var own = keepsConnection ? unpooled : _own ?? unpooled;
-        return new DirectTable(_connector, own, new CheckStatement(Dialect, Names, prefix), Pool)
+        return new DirectTable(_connector, unpooled, new CheckStatement(Dialect, Names, prefix), Pool)
         {
-            UsesPool = own is null || own == _own,
+            UsesPool = unpooled is null || (_hasOwnPool && !keepsConnection),
             KeepsConnection = keepsConnection,
             Deserialize = serializer.FromBinary<byte[]>,
         };
@@ -143,19 +150,26 @@ internal sealed class PluginDatabase
         // Of two values for a key, each driver takes the last.
         var limit = PluginPool.HasOneConnection(given) ? "" : Dialect.LimitPool(idle: isJournal ? 1 : 0);
         var plain = $"{Dialect.Adapt(given)};{Dialect.VoterPool}{limit}";
-        var guarded = _connector.Use($"{plain};Pooling=false", _ => Dialect.GuardedConnection(plain));
-        var own = guarded is not null && Accepts(guarded) ? guarded : plain;
+        plain = _connector.Use(_connector.Open($"{plain};Pooling=false"), Dialect.KeepAlive) + plain;
+        var own = Dialect.GuardedConnection(plain) is { } guarded && Accepts(guarded + Dialect.NamePool(0)) ? guarded : plain;
 
         // SQLite has no limit on connections, but its pool must be cleared too, because it keeps the file open.
         var isServer = Dialect is not SqliteDialect;
-        Pool = new PluginPool(_connector, own) { ClearsWhenIdle = isServer };
-        if (isServer)
-            _own = own;
-        return own;
+        Pool = new PluginPool(_connector, [.. Enumerable.Range(0, PluginPool.Count).Select(pool => own + Dialect.NamePool(pool))])
+        {
+            ClearsWhenIdle = isServer,
+        };
+        _hasOwnPool = isServer;
+        return Pool.ConnectionStringOf(0);
     }
 
+    /// <inheritdoc cref="PluginConnector.SharesDatabase"/>
+    public bool SharesDatabase(PluginDatabase other) => _connector.SharesDatabase(other._connector);
+
     /// <inheritdoc cref="PluginDialect.FindLossRisk"/>
-    public string? FindLossRisk() => _assumeDurable ? null : Use(Dialect.FindLossRisk);
+    /// <param name="table">Lends its connection; null to use another one.</param>
+    public string? FindLossRisk(DirectTable? table = null) =>
+        _assumeDurable ? null : table is null ? Use(Dialect.FindLossRisk) : table.Query(Dialect.FindLossRisk);
 
     /// <summary>What <see cref="RequireDurable"/> refuses on a server. SQLite is left out, because its check changes the file.</summary>
     public string? FindServerLoss() => Dialect is SqliteDialect ? null : FindLoss();
@@ -188,7 +202,7 @@ internal sealed class PluginDatabase
     {
         try
         {
-            return _connector.Use(connectionString, _ => true);
+            return _connector.Use(_connector.Open(connectionString), _ => true);
         }
         catch (Exception failure) when (failure is ConsensusConfigurationException
             or IOException { InnerException: DbException { SqlState: not null, IsTransient: false } })
@@ -197,6 +211,6 @@ internal sealed class PluginDatabase
         }
     }
 
-    private T Use<T>(Func<DbConnection, T> use) =>
-        _connector.Use(_own ?? (_connector.ConnectionString is { } given ? Dialect.Adapt(given) + Dialect.CheckSuffix : null), use);
+    private T Use<T>(Func<DbConnection, T> use) => _connector.Use(_hasOwnPool ? Pool.Open()
+        : _connector.Open(_connector.ConnectionString is { } given ? Dialect.Adapt(given) + Dialect.CheckSuffix : null), use);
 }

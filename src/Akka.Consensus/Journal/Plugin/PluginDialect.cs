@@ -11,6 +11,11 @@ internal abstract class PluginDialect
     protected const string Application = "Application Name=akka-consensus";
     protected const string UsePrimary = "Connect to the primary, and never fail over to an asynchronous replica, which may lack votes.";
 
+    /// <summary>Firewalls and NAT gateways forget a connection that is idle for some minutes, and then drop its packets.</summary>
+    protected const int KeepAliveSeconds = 10;
+
+    private const int SecondsPerYear = 365 * 24 * 3600;
+
     /// <summary>Connection settings that give the voter a pool of its own, without idle connections or a reset for each use.</summary>
     public abstract string VoterPool { get; }
 
@@ -38,6 +43,14 @@ internal abstract class PluginDialect
     /// so the limit cannot cause a deadlock.
     /// </remarks>
     public virtual string LimitPool(int idle) => $";Max Pool Size=1;Min Pool Size={idle}";
+
+    /// <summary>Ends the connection string of one of the voter's pools, and replaces the application's connection lifetime.</summary>
+    /// <remarks>A driver has a pool for each distinct setting, and a lifetime of years has no other effect. 0 is no limit.</remarks>
+    public virtual string NamePool(int pool) => $";Connection Lifetime={pool * SecondsPerYear}";
+
+    /// <summary>Turns on TCP keepalives. It precedes the application's connection string, which may have a value of its own.</summary>
+    /// <param name="connection">Shows the driver and the transport.</param>
+    public virtual string KeepAlive(DbConnection connection) => "";
 
     public virtual string Quote(string name) => $"\"{name}\"";
 
@@ -83,7 +96,7 @@ internal abstract class PluginDialect
     /// <param name="assumeDurable">Whether the operator vouches for its storage.</param>
     public abstract string? FindLoss(DbConnection connection, bool assumeDurable);
 
-    /// <summary>A further way to lose a commit. It is only a warning, because released versions run on such a database.</summary>
+    /// <summary>How a database that syncs each commit can still lose one. It refuses a seat, unless the operator vouches for it.</summary>
     public virtual string? FindLossRisk(DbConnection connection) => null;
 
     public virtual string? FindTableFault(DbConnection connection, JournalNames table) => null;

@@ -12,10 +12,15 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
     // A plugin that restarts never answers. A slow one answers with the failure of its own circuit breaker, by default after 10 s.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan NearTimeout = TimeSpan.FromSeconds(9);
+
     private readonly TaskCompletionSource _closing = new();
 
     /// <summary>The plugin's connections; null if the thread is not a voter's.</summary>
     public PluginPool? Pool { get; init; }
+
+    /// <summary>The plugin's instance for each of those pools; null if there is only one.</summary>
+    public Func<int, IActorRef>? Instances { get; init; }
 
     /// <summary>Sends a request, and blocks until its last answer.</summary>
     /// <param name="request">Creates the request, given the receiver of the answers.</param>
@@ -27,8 +32,12 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
     {
         ObjectDisposedException.ThrowIf(_closing.Task.IsCompleted, this);
         var answers = new Answers(system.Provider, isLast);
-        plugin.Tell(request(answers), answers);
+        var pool = Pool?.Choose() ?? 0;
+        var sentAt = JournalHold.Now;
+        (Instances?.Invoke(pool) ?? plugin).Tell(request(answers), answers);
         var isAnswered = Task.WaitAny([answers.All, _closing.Task], Patience) == 0;
+        if (JournalHold.Now - sentAt >= NearTimeout)
+            Pool?.NoteTimeout(pool);
         Pool?.NoteUse();
         if (isAnswered)
             return answers.All.Result;

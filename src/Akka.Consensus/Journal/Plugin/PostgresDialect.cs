@@ -14,6 +14,10 @@ internal sealed class PostgresDialect : PluginDialect
 
     public override string LimitPool(int idle) => $";Maximum Pool Size=1;Minimum Pool Size={idle}";
 
+    // Npgsql fails to set this option on a Unix socket.
+    public override string KeepAlive(DbConnection connection) =>
+        connection.DataSource.StartsWith("tcp://", StringComparison.Ordinal) ? $"Tcp Keepalive Time={KeepAliveSeconds};" : "";
+
     // Npgsql multiplexes only asynchronous statements, and refuses the others. The key is not added blindly, since a driver may drop it.
     public override string Adapt(string connectionString) => connectionString.Contains("Multiplexing", StringComparison.OrdinalIgnoreCase)
         ? $"{connectionString};Multiplexing=false"

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Akka.Consensus.Journal.Postgres;
 
 namespace Akka.Consensus.Journal.Plugin;
 
@@ -10,7 +9,7 @@ internal sealed class SqlServerDialect : PluginDialect
     public const string ReadUpdateability = "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))";
     public const string ReadDelayedDurability = $"SELECT delayed_durability_desc {OfThisDatabase}";
     public const string DisableDelayedDurability = "ALTER DATABASE CURRENT SET DELAYED_DURABILITY = DISABLED";
-    public const string ReadSnapshotReads = $"SELECT is_read_committed_snapshot_on {OfThisDatabase}";
+    public const string ReadSnapshotReads = $"SELECT CAST(is_read_committed_snapshot_on AS int) {OfThisDatabase}";
     public const string EnableSnapshotReads = "ALTER DATABASE CURRENT SET READ_COMMITTED_SNAPSHOT ON";
 
     // In Azure SQL Database, DB_ID() may differ from the id in sys.databases.
@@ -58,13 +57,13 @@ internal sealed class SqlServerDialect : PluginDialect
     {
         if (Text(connection, ReadUpdateability) is "READ_ONLY")
             return $"is read-only, as a secondary replica is. {UsePrimary}";
-        return Text(connection, ReadDelayedDurability) is "FORCED"
-            ? $"must sync every commit, but its delayed durability is FORCED. Change that: {DisableDelayedDurability}"
+        if (Text(connection, ReadDelayedDurability) is "FORCED")
+            return $"must sync every commit, but its delayed durability is FORCED. Change that: {DisableDelayedDurability}";
+
+        // Without row versions, the parts of one statement see different moments.
+        return Text(connection, ReadSnapshotReads) is "0"
+            ? "has READ_COMMITTED_SNAPSHOT off. Replicas would then report lost commits falsely, and a paused one would block the reads of "
+            + $"all others. Change that while no other connection is open: {EnableSnapshotReads}"
             : null;
     }
-
-    public override string? FindOutageRisk(DbConnection connection) => connection.Query(ReadSnapshotReads) is false
-        ? "has READ_COMMITTED_SNAPSHOT off. If one replica pauses during a write, its open transaction blocks the reads of all others. "
-        + $"Change that while no other connection is open: {EnableSnapshotReads}"
-        : null;
 }

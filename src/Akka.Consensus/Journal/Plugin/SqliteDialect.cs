@@ -16,6 +16,8 @@ internal sealed class SqliteDialect : PluginDialect
 
     public override string LimitPool(int idle) => "";
 
+    public override string NamePool(int pool) => "";
+
     // SQLite has no schemas, and linq2db ignores the name.
     public override string NameOf(JournalNames table) => Quote(table.Table);
 

@@ -20,6 +20,9 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
     /// <summary>Executes the statements that the plugins cannot express.</summary>
     public required Action<Statement> ExecuteDirectly { get; init; }
 
+    /// <summary>Is guarded by the gate. Null unless a single thread uses this runner.</summary>
+    public StallWatch? Stalls { get; init; }
+
     /// <summary>Null except in specs.</summary>
     public StatementInterceptor? Interceptor { get; init; }
 
@@ -30,12 +33,21 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
     {
         using var run = new ProcedureRun(procedure);
         Exception? failure = null;
-        while (Resume(run) is { } statement)
+        try
         {
-            if (statement is LocalStatement local)
-                executeLocal!(local);
-            else
-                failure = Send(statement);
+            while (Resume(run) is { } statement)
+            {
+                if (statement is LocalStatement local)
+                    executeLocal!(local);
+                else
+                    failure = Send(statement);
+            }
+        }
+        catch when (Stalls is not null)
+        {
+            lock (Gate)
+                Stalls.Advance(next: null);
+            throw;
         }
 
         return failure;
@@ -49,6 +61,8 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
         var cause = Run(procedure(outcome), executeLocal);
         if (outcome.HasFailed)
             throw new IOException(outcome.Failure, cause);
+        lock (Gate)
+            Stalls?.NoteProgress();
     }
 
     private Statement? Resume(ProcedureRun run)
@@ -56,6 +70,7 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
         lock (Gate)
         {
             var next = run.Resume(JournalHold.Now);
+            Stalls?.Advance(next);
             Changed();
             return next;
         }

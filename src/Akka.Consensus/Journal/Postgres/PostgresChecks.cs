@@ -8,12 +8,14 @@ namespace Akka.Consensus.Journal.Postgres;
 /// </summary>
 internal static class PostgresChecks
 {
-    // An ordinary user sees the rows of both views, but not their state or sync_state. A logical subscriber, which cannot be promoted, is
-    // connected to a database, and a standby is not. If standbys are named as synchronous and none of them runs, commits wait.
-    private const string HasOnlyAsynchronousStandbys = """
-        SELECT current_setting('synchronous_standby_names') = '' AND EXISTS (
-          SELECT 1 FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid)
-          WHERE a.datid IS NULL AND r.application_name NOT IN ('pg_basebackup', 'pg_receivewal'))
+    // A logical subscriber is connected to a database, and a standby is not. A backup or an archiver replays nothing. But an ordinary user
+    // sees only the names of these clients, and which of them take a base backup, whose second connection has the same name. If standbys
+    // are named as synchronous and none of them runs, commits wait.
+    private const string FindAsynchronousStandby = """
+        SELECT min(r.application_name) FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid)
+        WHERE current_setting('synchronous_standby_names') = '' AND a.datid IS NULL AND (r.state IS NULL OR r.replay_lsn IS NOT NULL)
+          AND r.application_name !~ '^(pg_basebackup|pg_receivewal|barman_)'
+          AND r.application_name NOT IN (SELECT application_name FROM pg_stat_replication JOIN pg_stat_progress_basebackup USING (pid))
         """;
 
     /// <summary>Refuses a server that could lose a commit made through this connection.</summary>
@@ -62,9 +64,10 @@ internal static class PostgresChecks
     {
         try
         {
-            return connection.Query(HasOnlyAsynchronousStandbys) is not true ? null
-                : "has standbys, and none is synchronous. A failover to one of them can lose votes, and then a lock can have two holders. "
-                + $"Set synchronous_standby_names, or never promote those standbys. {JournalSettings.AssumeDurableHint}";
+            return connection.Query(FindAsynchronousStandby) is not string standby ? null
+                : $"has standbys, such as '{standby}', and none is synchronous. A failover to one of them can lose votes, and then a lock "
+                + "can have two holders. Set synchronous_standby_names. If those standbys are never promoted, set "
+                + "akka.consensus.journal.assume-durable = on instead.";
         }
         catch (DbException hidden) when (hidden is { SqlState: not null, IsTransient: false })
         {
