@@ -21,6 +21,19 @@ internal class LossResponse(long process, SeatSettings settings, SeatView view, 
     /// <summary>Whether a node that has read its journal at a row of the table may know what the group has given up since.</summary>
     public virtual bool HasOutlived(long openedIn) => view.Table.Loss?.RolledBackIn > openedIn;
 
+    /// <summary>Whether a seat that lacks votes which another node has counted is marked as damaged, and so replaced.</summary>
+    /// <remarks>
+    /// That is always safe, but in a rollback the node that remembers the votes exits, and the group needs this journal. A holder checks
+    /// its rows before it answers a challenge, and each take challenges the voters. So if a majority has answered since without recording
+    /// a loss, only this seat's rows were lost, and no rollback will follow.
+    /// </remarks>
+    public virtual bool CanDoWithout(Seat own) => view.Table.Loss switch
+    {
+        { IsRepaired: true } => true,
+        { Phase: not LossPhase.Over } => false,
+        _ => view.Table.IsMajority(seat => seat.Index != own.Index && !seat.IsFree && seat.AnsweredIn > own.TakenIn),
+    };
+
     /// <summary>Tells an operator why no journal is opened; null if the loss does not prevent that.</summary>
     public string? DescribeWait() => view.Table.Loss switch
     {

@@ -16,7 +16,11 @@ internal enum SeatPhase
 }
 
 /// <summary>What a process leaves behind when it releases its seat.</summary>
-internal readonly record struct Farewell(bool IsHandedOver = false, bool IsRemoved = false, bool IsDamaged = false);
+internal readonly record struct Farewell(bool IsHandedOver = false, bool IsRemoved = false, bool IsDamaged = false)
+{
+    /// <summary>Whether another node has counted votes that the journal lacks. That is damage if the seat can be replaced.</summary>
+    public bool HasLostVotes { get; init; }
+}
 
 /// <summary>
 /// One process's part in the protocol of seats: it takes a seat, confirms it, and releases it. The rules are numbered as in
@@ -88,6 +92,9 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
 
     /// <summary>Whether the seat is a voter's, and the database has none of its votes.</summary>
     public bool HasLostJournal { get; private set; }
+
+    /// <inheritdoc cref="LossResponse.CanDoWithout"/>
+    public bool IsReplaceable => losses.CanDoWithout(Seat!);
 
     /// <summary>Why the last step failed; null if it succeeded.</summary>
     public string? Failure { get; private set; }
@@ -184,19 +191,21 @@ internal class SeatHolder(long process, SeatSettings settings, SeatView view, Se
             outcome.Failure = "The table of seats has changed.";
     }
 
+    public bool IsLog(string stream) => stream == Seat!.Prefix + settings.LogStream;
+
     /// <summary>Ends the hold if a stream that has no rows is a log that the group knows, and returns whether it has.</summary>
     public virtual bool EndIfLogIsLost(string stream)
     {
-        if (Phase != SeatPhase.Held || stream != Seat!.Prefix + settings.LogStream || view.Table.Revision == 0)
+        if (Phase != SeatPhase.Held || !IsLog(stream) || view.Table.Revision == 0)
             return false;
         if (view.Table.Needed.Any(IsOwn))
         {
             HasLostJournal = true;
-            End($"The database has lost the journal of the voter {Seat.Name}. No process takes this seat again until the group has "
+            End($"The database has lost the journal of the voter {Seat!.Name}. No process takes this seat again until the group has "
                 + "removed its node. Restart this process to take another. If half or more of the voters' journals are lost, stop all "
                 + "replicas and restore the database.");
         }
-        else if (Seat.CreatedIn != Seat.TakenIn && !Seat.IsRemoved)
+        else if (Seat!.CreatedIn != Seat.TakenIn && !Seat.IsRemoved)
         {
             // A spare seat keeps its id only if it had rows when it was chosen.
             End($"The database has lost the rows of the seat {Seat.Name}. Restart this process, so that it gets a new id.");

@@ -19,6 +19,14 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
 
     private TimeSpan Deadline => Refusal is null ? holder.View.WriteDeadline : TimeSpan.MinValue;
 
+    /// <summary>Rule 2: loads all streams of the seat. Read the snapshot before, and start the roles afterwards.</summary>
+    /// <remarks>
+    /// If the tables are emptied in between, the streams that are not yet loaded look as if they had never had a row, and nobody writes
+    /// them again. Only the log is known to have rows. So it comes last, and proves that the tables were intact until then.
+    /// </remarks>
+    public IEnumerable<Statement> LoadAll(IEnumerable<string> streams, Outcome outcome) => outcome.Sequence(
+        [.. streams.OrderBy(IsLoadedLast).Select(Func<Outcome, IEnumerable<Statement>> (stream) => _ => Load(stream, outcome))]);
+
     /// <summary>Copies a stream into <see cref="Rows"/>, unless it is there. The rows count once the primary has confirmed them.</summary>
     public IEnumerable<Statement> Load(string stream, Outcome outcome)
     {
@@ -136,6 +144,8 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         if (!attempt.HasFailed && !written.Zip(batches).All(of => IsStored(of.First, of.Second.Rows.Count)))
             attempt.Failure = NotOnThePrimary;
     }
+
+    protected virtual bool IsLoadedLast(string stream) => holder.IsLog(stream);
 
     protected virtual bool IsStored(RowRange range, int rows) => range.Count >= rows && range.Highest == range.Last;
 

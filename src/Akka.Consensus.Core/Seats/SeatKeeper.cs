@@ -7,6 +7,7 @@ internal sealed class SeatKeeper(SeatHolder holder)
     public static readonly TimeSpan ReleaseTime = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan VerdictTime = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ReleaseRetryInterval = TimeSpan.FromMilliseconds(50);
 
     private bool _isStopped;
@@ -14,7 +15,11 @@ internal sealed class SeatKeeper(SeatHolder holder)
     public SeatHolder Holder => holder;
 
     /// <summary>What to record with the release.</summary>
-    public Farewell Farewell { get => holder.HasLostJournal ? new Farewell(IsDamaged: true) : field; set; }
+    public Farewell Farewell
+    {
+        get => holder.HasLostJournal || (field.HasLostVotes && holder.IsReplaceable) ? new Farewell(IsDamaged: true) : field;
+        set;
+    }
 
     /// <summary>Ends <see cref="Keep"/> after its present step.</summary>
     public void Stop() => _isStopped = holder.IsToldToStop = true;
@@ -56,10 +61,10 @@ internal sealed class SeatKeeper(SeatHolder holder)
         for (var now = node.SentAt; now < node.SentAt + ReleaseTime;)
         {
             // The copy of the rows ends with this process, so this is the last chance to write missing ones.
-            if (MayRepair(now - node.SentAt))
+            if (MayRepair(now - node.SentAt) || AwaitsVoters(now - node.SentAt))
                 yield return new Subprocedure(holder.Step());
             outcome.Failure = "Rows of the seat are missing.";
-            if (!MayRepair(now - node.SentAt))
+            if (!MayRepair(now - node.SentAt) && !AwaitsVoters(now - node.SentAt))
                 yield return new Subprocedure(holder.Release(Farewell, outcome));
             if (!outcome.HasFailed || holder.Right.MustNotWrite)
                 yield break;
@@ -68,6 +73,10 @@ internal sealed class SeatKeeper(SeatHolder holder)
             now = pause.AnsweredAt;
         }
     }
+
+    /// <summary>A node can learn of its lost votes before a majority has answered its take. So could each of its successors.</summary>
+    private bool AwaitsVoters(TimeSpan elapsed) =>
+        holder.MayOpenJournal && Farewell is { HasLostVotes: true, IsDamaged: false } && elapsed < VerdictTime;
 
     private bool MayRepair(TimeSpan elapsed) => holder is { MayOpenJournal: true, Repair.IsAuditDue: true } && elapsed < RepairTime;
 }

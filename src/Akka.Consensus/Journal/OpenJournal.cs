@@ -27,10 +27,12 @@ internal sealed class OpenJournal(ExtendedActorSystem system, IJournalStore stor
     public string StoredId(string persistenceId) => persistenceId[prefix.Length..];
 
     /// <summary>Loads the node's one snapshot before its learner starts, without Akka's time limit and shared circuit breaker.</summary>
-    public Task PreloadSnapshotAsync(string storedId, ILoggingAdapter log) => _preloaded = LoadSnapshotAsync(storedId, log);
+    /// <remarks>A further call repeats only a load that has failed.</remarks>
+    public Task PreloadSnapshotAsync(string storedId, ILoggingAdapter log) =>
+        _preloaded = _preloaded is { IsFaulted: false } loaded ? loaded : ReadSnapshotAsync(storedId, log);
 
     public Task<object?> LoadSnapshotAsync(string storedId, ILoggingAdapter log) =>
-        Interlocked.Exchange(ref _preloaded, null) ?? Snapshots.Thread.RunAsync<object?>(() => Snapshots.Load(storedId, log));
+        Interlocked.Exchange(ref _preloaded, null) ?? ReadSnapshotAsync(storedId, log);
 
     public void Dispose()
     {
@@ -38,4 +40,7 @@ internal sealed class OpenJournal(ExtendedActorSystem system, IJournalStore stor
         Snapshots.Thread.Close();
         store.Dispose();
     }
+
+    private Task<object?> ReadSnapshotAsync(string storedId, ILoggingAdapter log) =>
+        Snapshots.Thread.RunAsync<object?>(() => Snapshots.Load(storedId, log));
 }

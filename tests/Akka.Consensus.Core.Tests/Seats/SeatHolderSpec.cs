@@ -428,6 +428,27 @@ public sealed class SeatHolderSpec
         Assert.True(Table.Seats[0].IsFree);
     }
 
+    [Theory]
+    [InlineData("both have answered", true)]
+    [InlineData("one has not answered", false)]
+    [InlineData("one has exited", false)]
+    [InlineData("a loss is undecided", false)]
+    public void A_seat_with_lost_votes_should_be_replaced_only_if_no_rollback_can_follow(string others, bool isReplaceable)
+    {
+        TakeSpareSeat();
+        var third = Seat.Create(index: 2, generation: 0, Other + 1, row: 1).TakenBy(Other + 1, 10 * Wait, row: 1);
+        var table = Table.With(others == "one has not answered" ? third : third with { AnsweredIn = Table.Next });
+        Change(table.With(others == "one has exited" ? table.Seats[2].Freed() : table.Seats[2]) with
+        {
+            Voters = [.. table.Seats.Select(seat => seat.Id)],
+            Loss = others == "a loss is undecided" ? new DataLoss(Table.Next, IntactIn: 1, LossPhase.Open) : null,
+        });
+
+        Poll(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(isReplaceable, _holder.IsReplaceable);
+    }
+
     private static SeatTable WithVoter()
     {
         var voter = Seat.Create(index: 0, generation: 0, Other, row: 1).TakenBy(Other, 10 * Wait, row: 1);

@@ -33,6 +33,15 @@ internal sealed class RowLosses(ReplicaSet replicas, Prng random)
         replicas.Checker.Lose();
     }
 
+    /// <summary>A failover loses only the last votes of a process that has crashed, so no running one misses a row.</summary>
+    public void LoseVotes(Seat seat, DatabaseContent earlier)
+    {
+        var log = seat.Prefix + SeatProcess.LogStream;
+        replicas.World.Faults.Note(Fault.RevertedDisk, "database", $"loses the last votes of {seat.Name}");
+        replicas.Database.Restore(Content.With(log, earlier[log]), keepsStatements: true);
+        replicas.Checker.MayLoseVotes = true;
+    }
+
     /// <summary>A clean-up job deletes old rows of the table of seats and of the running replicas.</summary>
     public void Delete()
     {

@@ -9,6 +9,7 @@ internal enum SeatFlaw
     AddsOverlappingWaits,
     NeverTakes,
     ReadsFirst,
+    LogLoadedFirst,
     RowsNotConfirmed,
     ChallengeIgnored,
     DriftIgnored,
@@ -33,6 +34,7 @@ internal enum SeatFlaw
     NeverRewrites,
     SurvivorsOutliveARollback,
     RollbackDoesNotWait,
+    LoneLossNotReplaced,
     NeverBorrows,
     BorrowsASilentSeat,
     FormerVotersNotBorrowed,
@@ -133,6 +135,8 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         public override bool MayRewrite => flaw != SeatFlaw.NeverRewrites && base.MayRewrite;
 
         public override bool HasOutlived(long openedIn) => flaw != SeatFlaw.SurvivorsOutliveARollback && base.HasOutlived(openedIn);
+
+        public override bool CanDoWithout(Seat own) => flaw != SeatFlaw.LoneLossNotReplaced && base.CanDoWithout(own);
 
         public override SeatTable Report(SeatTable table, LossCause cause, NodeStatus node) =>
             flaw == SeatFlaw.LossNotReported ? table : base.Report(table, cause, node);
@@ -247,6 +251,8 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt) =>
             flaw == SeatFlaw.RowsNotConfirmed ? []
                 : base.Confirm(batches, isDurable || (_isRetry && flaw == SeatFlaw.FoundRowTrusted), attempt);
+
+        protected override bool IsLoadedLast(string stream) => base.IsLoadedLast(stream) != (flaw == SeatFlaw.LogLoadedFirst);
 
         protected override bool MayBeCancelled(bool hasStandby) => flaw != SeatFlaw.StandbyIgnored && hasStandby;
 

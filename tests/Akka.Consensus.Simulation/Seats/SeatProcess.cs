@@ -217,15 +217,13 @@ internal abstract class SeatProcess
     public IEnumerable<Statement> Recover(IReadOnlyList<string> streams, ReadSnapshot? snapshot, Outcome outcome)
     {
         yield return new Subprocedure(
-            outcome.Sequence([.. streams.Select(Load), _ => snapshot is null ? [] : LoadSnapshot(snapshot, outcome)]));
+            outcome.Sequence(_ => snapshot is null ? [] : LoadSnapshot(snapshot, outcome), _ => Journal.LoadAll(streams, outcome)));
 
         // Only a mutant reads before it has the seat.
         while (Holder.Phase == SeatPhase.Waiting && this is StandInProcess)
             yield return new Pause(TimeSpan.FromSeconds(1));
         if (!outcome.HasFailed && Holder.Phase == SeatPhase.Held)
             Replicas.Checker.Recovered(this, streams);
-
-        Func<Outcome, IEnumerable<Statement>> Load(string stream) => _ => Journal.Load(stream, outcome);
     }
 
     /// <summary>Writes rows through the product's journal, and has them checked if they count.</summary>

@@ -43,6 +43,7 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     private readonly Dictionary<(long Process, int Index, long TakenIn), DatabaseContent> _fences = [];
 
     private readonly List<SeatHistory> _abandoned = [];
+    private readonly HashSet<SeatProcess> _withOldSnapshot = [];
     private long? _lostAt;
 
     // Whether a row of the table was written on top of an older one than the last, after a loss.
@@ -122,6 +123,8 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         if (process.IsOutsider || _fences.ContainsKey(TenureOf(process)))
             return;
         var id = process.Holder.Seat!.Id;
+        if (_withOldSnapshot.Remove(process))
+            ViolateForVotes(ReadsAll, $"{process.Name} has read an older snapshot than one that counts");
         foreach (var batch in streams.Select(stream => History.Rows.GetValueOrDefault((id, stream))).OfType<RowBatch>())
         {
             var read = process.Journal.Rows.Read(batch.Stream, batch.Last, long.MaxValue, max: 1);
@@ -130,11 +133,11 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
         }
     }
 
-    /// <summary>A process has read a snapshot of some age, or 0 for none.</summary>
+    /// <summary>A process has read a snapshot of some age, or 0 for none. It may still find its log empty, and then uses neither.</summary>
     public void Loaded(SeatProcess process, long age)
     {
-        if (!process.IsOutsider && !_fences.ContainsKey(TenureOf(process)))
-            CheckSnapshot(process.Holder.Seat!, age);
+        if (age < History.Snapshots.GetValueOrDefault(process.Holder.Seat!.Id))
+            _withOldSnapshot.Add(process);
     }
 
     public void Counted(SeatProcess process, RowBatch batch, long begunAt)
@@ -235,7 +238,10 @@ internal sealed class SeatsChecker(ReplicaSet replicas, Func<Membership> members
     private void CheckDiscard(Seat seat)
     {
         World.Probes.Hit(SeatsProbe.SeatGotANewId);
-        if (!History.Rows.Any(last => last.Key.Id == seat.Id && replicas.Database.Content[last.Key.Stream].Highest > seat.RowBase))
+
+        // A node without its log can never take part again, whatever other rows it has.
+        var log = seat.Prefix + SeatProcess.LogStream;
+        if (!History.Rows.ContainsKey((seat.Id, log)) || replicas.Database.Content[log].Highest <= seat.RowBase)
             return;
         var hasTransactions = replicas.Settings.TransactionStreams.Any(name => History.Rows.ContainsKey((seat.Id, seat.Prefix + name)));
         if (!membership().Retired.Contains(seat.Id))

@@ -63,6 +63,50 @@ public sealed class SeatLossSpec : SeatBed
         Assert.True(replica.Keeper.Farewell.IsDamaged);
     }
 
+    [Fact]
+    public async Task A_voter_that_alone_has_lost_votes_should_be_replaced()
+    {
+        var replicas = await Task.WhenAll(StartAsync(), StartAsync(), StartAsync());
+        await Task.WhenAll(replicas.Select(replica => replica.UntilVotersAsync(3)));
+        var last = replicas.MaxBy(replica => replica.Keeper.Opened.Result.TakenIn)!;
+
+        // The take of a voter's seat would have challenged both others.
+        await StartAsync();
+        await UntilAsync(() => last.Keeper.Read(holder => holder.View.Table is { Voters.Length: 3 } table
+            && table.OfVoters.All(seat => seat.AnsweredIn > holder.Seat!.TakenIn)));
+        var failure = last.Consensus.Setup.MarkDamaged(new AmnesiaException("Another node remembers later votes."));
+
+        Assert.True(last.Keeper.Farewell.IsDamaged);
+        Assert.Contains("no process takes this seat again", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("default-register-acceptor")]
+    [InlineData("default-acceptor")]
+    [InlineData("snapshot")]
+    public async Task A_voter_should_exit_if_the_tables_are_emptied_while_it_loads_its_seat(string reading)
+    {
+        await using (var first = await StartAsync("snapshot-interval = 1"))
+        {
+            await first.DecideAsync("first");
+            await first.TokenAsync();
+        }
+
+        var emptied = new TaskCompletionSource();
+        var delayed = Faults.DelayAsync<Statement>(
+            read => reading == "snapshot" ? read is CheckSnapshots : read is ReadRows rows && rows.Stream.EndsWith($"/{reading}",
+                StringComparison.Ordinal), emptied.Task);
+        var replica = await StartAsync();
+        var node = replica.Consensus;
+        await delayed;
+        Assert.False(node.JournalOpened.IsCompleted);
+        Execute("BEGIN; DELETE FROM journal; DELETE FROM snapshot; COMMIT");
+        emptied.SetResult();
+
+        Assert.Contains("has lost the journal of the voter", await node.Failed.WaitAsync(Patience), StringComparison.Ordinal);
+        Assert.False(node.JournalOpened.IsCompleted);
+    }
+
     /// <summary>The keeper reads the node's status once in each step.</summary>
     private static Task UntilTheKeeperKnowsAsync(Replica replica)
     {

@@ -104,17 +104,11 @@ internal sealed class BorrowedNode : ISeatUser
             [Role.CommitAcceptor] = cores.NewCommitAcceptor,
             [Role.Coordinator] = cores.NewCoordinator,
         };
-        var loading = store.LoadAsync(roles.Keys.Select(role => RoleActor.PersistenceOf(_consensus.Settings.Group, role).Id));
+        var loading = store.LoadAsync(journal, roles.Keys.Select(IdOf), IdOf(Role.Learner), _log);
         if (!TryAwait(loading))
             return;
-
-        // A role finds damage again, and describes it.
-        if (loading.Result is { } failure && JournalFailures.FindDamage(failure, store.IsDamage) is null)
+        if (loading.Result is { } failure)
             throw failure;
-        var snapshot = journal.PreloadSnapshotAsync(RoleActor.PersistenceOf(_consensus.Settings.Group, Role.Learner).Id, _log);
-        if (!TryAwait(snapshot))
-            return;
-        snapshot.GetAwaiter().GetResult();
         _consensus.Peers.Borrowed.Add(Id, _router);
         foreach (var (role, newCore) in roles)
         {
@@ -131,6 +125,8 @@ internal sealed class BorrowedNode : ISeatUser
         else
             Report(cause?.Message ?? "One of its roles has stopped.");
     }
+
+    private string IdOf(Role role) => RoleActor.PersistenceOf(_consensus.Settings.Group, role).Id;
 
     private RoleIncarnation Begin(IRole core) => new(core, new Hooks(this, core));
 

@@ -14,15 +14,13 @@ internal static class SeatDamage
     /// <returns>The failure to show to the operator.</returns>
     public static Exception Mark(KeeperThread keeper, Exception damage, string remedy = "")
     {
-        // Unless a majority has kept the lost votes, the node that remembers them is about to exit, and this journal is needed.
-        if (damage is AmnesiaException && keeper.Read(holder => holder.View.Table.Loss) is not { IsRepaired: true })
-            return damage;
-        keeper.Farewell = new Farewell(IsDamaged: true);
+        keeper.Farewell = damage is AmnesiaException ? new Farewell { HasLostVotes = true } : new Farewell(IsDamaged: true);
         var found = damage is AmnesiaException
-            ? "The database has lost votes of this seat while no process held it. "
+            ? "The database has lost votes of this seat while no process held it, probably in a failover to a standby that lagged. Your "
+                + "application's own events may be affected too. If a majority of the voters runs, no"
             : $"{damage.Message.Split(JournalFailures.MustNotVote)[0]}If rows are missing, they were probably deleted by a retention or "
-                + $"clean-up job, or lost in a failover. {LossReport.ExcludeFromJobs} ";
-        return new JournalException($"{found}No process takes this seat again until the group has removed its node. {remedy}If half or "
+                + $"clean-up job, or lost in a failover. {LossReport.ExcludeFromJobs} No";
+        return new JournalException($"{found} process takes this seat again until the group has removed its node. {remedy}If half or "
             + "more of the voters' journals are damaged, stop all replicas and restore the database.", damage);
     }
 }

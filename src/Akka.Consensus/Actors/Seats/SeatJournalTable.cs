@@ -10,6 +10,10 @@ internal sealed class SeatJournalTable(PluginEvents events, KeeperThread keeper,
 {
     public FormerRows Former => field ??= new FormerRows(seat, keeper.Journal, Runner);
 
+    /// <inheritdoc cref="SeatJournal.LoadAll"/>
+    public void LoadAll(IEnumerable<string> persistenceIds) =>
+        Runner.Require(outcome => keeper.Journal.LoadAll(persistenceIds.Select(id => seat.Prefix + id), outcome));
+
     public override long Highest(string persistenceId)
     {
         var stream = Load(persistenceId);

@@ -1,12 +1,15 @@
 using Akka.Actor;
 using Akka.Consensus.Actors.Restoring;
 using Akka.Consensus.Journal;
+using Akka.Event;
 
 namespace Akka.Consensus.Actors.Seats;
 
 /// <summary>What happens between the take of a seat and the start of its roles.</summary>
 internal static class SeatOpening
 {
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+
     /// <param name="system">The node's ActorSystem.</param>
     /// <param name="consensus">The node.</param>
     /// <param name="store">Its seat.</param>
@@ -24,12 +27,25 @@ internal static class SeatOpening
             log.Warning("{0}", warning);
         if (seat.Generation > 0)
             store.DeleteFormer(roles, log);
-        if (settings.Seats.RestoreFrom.Length == 0)
-            return;
-        if (keeper.Read(holder => holder.IsFounder))
+        var hasBackup = settings.Seats.RestoreFrom.Length > 0;
+        if (hasBackup && keeper.Read(holder => holder.IsFounder))
             await RestoreAsync(system, settings).ConfigureAwait(false);
-        else if (keeper.Read(holder => holder.View.Table.Revision is > 0 and < Core.Administration.NewEpoch.RevisionsPerEpoch))
+        else if (hasBackup && keeper.Read(holder => holder.View.Table.Revision is > 0 and < Core.Administration.NewEpoch.RevisionsPerEpoch))
             log.Warning("akka.consensus.seats.restore-from is ignored, because the group exists. Use another akka.consensus.group.");
+        await LoadAsync(system, store, roles, RoleActor.PersistenceOf(settings.Group, Core.Role.Learner).Id, log).ConfigureAwait(false);
+    }
+
+    /// <summary>It does not complete after the hold has ended, because no role may start then.</summary>
+    private static async Task LoadAsync(ActorSystem system, SeatStore store, IReadOnlyList<string> roles, string learner,
+        ILoggingAdapter log)
+    {
+        while (await store.LoadAsync(JournalExtension.Get(system).Own, roles, learner, log).ConfigureAwait(false) is { } failure)
+        {
+            var isOver = store.Hold.Lost.IsCompleted || failure is ObjectDisposedException;
+            if (!isOver && LogLimit.Of(system).TryPass("failed read of the journal", out _))
+                log.Warning("This node cannot read its journal, and keeps trying. {0}", failure.Message);
+            await Task.Delay(isOver ? Timeout.InfiniteTimeSpan : RetryInterval).ConfigureAwait(false);
+        }
     }
 
     /// <summary>The folder has only hints, so a read-only file system is no fault.</summary>

@@ -54,10 +54,22 @@ internal sealed class SeatStore : IJournalStore
         _table.Thread.Post(() => DeleteFormerRows(ids, log));
     }
 
-    /// <summary>Reads all rows of the roles from the database. Their first replay would do that, but Akka limits its time.</summary>
-    /// <returns>The failure; null if there was none.</returns>
-    public Task<Exception?> LoadAsync(IEnumerable<string> persistenceIds) =>
-        _table.Thread.RunAsync(() => _table.Thread.Try(() => StreamsOf(persistenceIds).ForEach(id => _table.Highest(id))));
+    /// <summary>Rule 2: reads the snapshot and all rows, before any role starts. Repeat it while it fails.</summary>
+    /// <param name="journal">This store's tables.</param>
+    /// <param name="persistenceIds">The ids of all roles.</param>
+    /// <param name="learner">The id of the role that has the snapshot.</param>
+    /// <param name="log">Gets a damaged snapshot.</param>
+    /// <returns>The failure; null if there was none. Damage is none here, because a role finds it again, and describes it.</returns>
+    public async Task<Exception?> LoadAsync(OpenJournal journal, IEnumerable<string> persistenceIds, string learner, ILoggingAdapter log)
+    {
+        var snapshot = journal.PreloadSnapshotAsync(learner, log);
+        await snapshot.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (snapshot.Exception?.InnerException is { } unread)
+            return unread;
+        var failure = await _table.Thread.RunAsync(() => _table.Thread.Try(() => _table.LoadAll(StreamsOf(persistenceIds))))
+            .ConfigureAwait(false);
+        return failure is not null && JournalFailures.FindDamage(failure, IsDamage) is null ? failure : null;
+    }
 
     public void ReportRetries(Action<string> report) => _table.Retrying = problem =>
     {

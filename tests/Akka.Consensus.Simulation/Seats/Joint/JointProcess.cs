@@ -33,6 +33,9 @@ internal sealed class JointProcess : SeatProcess
     /// <summary>The newest membership that its acceptor has known.</summary>
     public Membership Membership => _membership;
 
+    /// <summary>Whether another node has proven that its journal has lost votes.</summary>
+    public bool LacksVotes { get; private set; }
+
     public RoleHost RoleOf(Role role) => _group.Cluster.RoleOf(Node!, role);
 
     /// <summary>The process that the table has last named for an id; null if it has named none.</summary>
@@ -41,6 +44,14 @@ internal sealed class JointProcess : SeatProcess
 
     /// <summary>Asks a role to hand over its transactions, and returns whether it has.</summary>
     public bool TryLeave(Role role) => _group.Cluster.TryLeave(Node!, role);
+
+    /// <summary>As in the product, the acceptor stops permanently, and the process exits.</summary>
+    public void GiveUpForLostVotes()
+    {
+        (LacksVotes, Farewell) = (true, new Farewell { HasLostVotes = true });
+        World.Probes.Hit(JointProbe.SeatHadLostVotes);
+        Leave();
+    }
 
     public void Observe(Acceptor acceptor)
     {

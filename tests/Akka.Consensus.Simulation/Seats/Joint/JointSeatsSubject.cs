@@ -14,6 +14,7 @@ internal enum JointProbe
     LockWasGrantedAfterARollback,
     LockWasGrantedAfterASwap,
     GroupGrewAfterAWipe,
+    SeatHadLostVotes,
     LastReplicaInheritedATransactionInDoubt,
 }
 
@@ -42,12 +43,14 @@ internal sealed class JointSeatsSubject : Subject
     [
         "L1", "L2", "R1", "R2", SeatedGroup.OneGroup, SeatedGroup.Odd, Operations.Quorum, Operations.Crashes,
         Liveness.Rule(Operations.Serves), Liveness.Rule(Operations.Settles), Liveness.Rule(RowLosses.Repairs), Operations.Survivors,
-        Liveness.Rule(LastReplica.Serves), Liveness.Rule(LastReplica.Alone), Liveness.Rule(LastReplica.Decides),
+        Liveness.Rule(LastReplica.Serves), Liveness.Rule(LastReplica.Alone), Liveness.Rule(LastReplica.Decides), Operations.Replaced,
+        SeatsChecker.ReadsAll,
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         New("rule 2: journal read before the take", SeatFlaw.ReadsFirst, "R2"),
+        New("rule 2: log not loaded last", SeatFlaw.LogLoadedFirst, SeatsChecker.ReadsAll),
         InDuels("rule 3: write not confirmed", SeatFlaw.RowsNotConfirmed, "R1"),
         InDuels("rule 4: messages leave without a hold", SeatFlaw.SendsWithoutAHold, "L1"),
         New("rule 7: every seat bootstraps", GroupFlaw.EverySeatBootstraps, SeatedGroup.OneGroup),
@@ -55,6 +58,7 @@ internal sealed class JointSeatsSubject : Subject
         New("rule 10: rows never written again", SeatFlaw.NeverRewrites, Liveness.Rule(RowLosses.Repairs)),
         New("rule 11: no wait after a rollback", SeatFlaw.RollbackDoesNotWait, "L1"),
         New("rule 11: survivors outlive a rollback", SeatFlaw.SurvivorsOutliveARollback, Operations.Survivors),
+        New("rule 11: seat that alone has lost votes never replaced", SeatFlaw.LoneLossNotReplaced, Operations.Replaced),
         New("rule 12: seats never borrowed", SeatFlaw.NeverBorrows, Liveness.Rule(LastReplica.Serves)),
         New("rule 12: former voters' seats never borrowed", SeatFlaw.FormerVotersNotBorrowed, Liveness.Rule(LastReplica.Alone)),
         New("rule 12: seats never returned", SeatFlaw.NeverReturns, Liveness.Rule(LastReplica.Alone)),

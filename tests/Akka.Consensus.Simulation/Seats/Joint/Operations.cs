@@ -15,6 +15,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
     public const string Quorum = "the replicas that stay are a quorum, and one suffices after all have stopped";
     public const string Crashes = "a crash does not leave a sole voter";
     public const string Survivors = "no node outlives the commits that the group has given up";
+    public const string Replaced = "a seat that alone has lost votes is replaced";
 
     private const long Second = Schedule.Second;
     private const long SettleTime = 30 * Second;
@@ -33,7 +34,7 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         Recover();
         Action[] operations = [ScaleDown, ScaleDown, ScaleToZero, BlueGreen, Roll, CrashOne];
         random.Pick(operations)();
-        Action[] losses = [LoseRows, LoseRows, Wipe, () => { }, () => { }];
+        Action[] losses = [LoseRows, LoseRows, Wipe, LoseVotesOfOne, () => { }];
         random.Pick(losses)();
         Action[] endings = [Restore, RollBack, Swap, () => { }, () => { }];
         random.Pick(endings)();
@@ -124,6 +125,32 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         World.Probes.Hit(JointProbe.GroupStartedAfterARepair);
     }
 
+    /// <summary>A follower crashes, and the database loses its last votes, which the leader has counted.</summary>
+    private void LoseVotesOfOne()
+    {
+        var voters = replicas.Processes.Cast<JointProcess>().Where(process => Membership.IsVoter(process.Holder.Seat!.Id)).ToList();
+        if (voters.Count < 3 || voters.Count < Membership.Voters.Length)
+            return;
+        var (follower, revision) = (voters.First(process => process.Proposer is not { Leader.IsServing: true }), Membership.Revision);
+        World.Pass(Second);
+        var earlier = replicas.Database.Content;
+        World.Pass(random.Between(2 * Second, 10 * Second));
+
+        // Nobody may have counted the follower's rows of a change of voters, and no group survives a loss that nobody notices.
+        if (Membership.Revision != revision)
+            return;
+        replicas.IsSuspended = true;
+        replicas.Crash(follower);
+        replicas.Proofs.Add(follower.Id);
+        World.Pass(Second);
+        new RowLosses(replicas, random).LoseVotes(follower.Holder.Seat!, earlier);
+        (group.Forgetful, replicas.IsSuspended) = (follower.Holder.Seat!.Id, false);
+        World.Pass(SettleTime);
+        if (replicas.All.Values.Count(process => process is JointProcess { LacksVotes: true }) > 1)
+            World.Violate(Replaced, Describe());
+        Settle(TakeoverTime);
+    }
+
     /// <summary>The tables are emptied while a seat is free. Then as many replicas start as there are seats.</summary>
     private void Wipe()
     {
@@ -137,7 +164,9 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         World.Pass(Second);
         Demand(RowLosses.Repairs, losses.Patience, () => losses.IsRepaired);
         replicas.Wanted = Math.Max(group.Plan.Voters, replicas.Wanted + 1);
-        Settle(TakeoverTime);
+
+        // Two of five voters may have lost their journals, and they are replaced one after the other.
+        Settle(TakeoverTime + SettleTime);
         World.Probes.Hit(JointProbe.GroupGrewAfterAWipe);
     }
 
@@ -169,12 +198,15 @@ internal sealed class Operations(ReplicaSet replicas, SeatedGroup group, Prng ra
         World.Pass(LongSession);
     }
 
-    /// <summary>Starts a replica, and pauses it between its take and the reading of its journal.</summary>
+    /// <summary>Starts a replica, and pauses it after its take: before it reads its journal, or when it has read a part.</summary>
     private void AwaitTake()
     {
         replicas.Wanted++;
         Demand(Settles, SettleTime, () => replicas.Processes.Count(process => process.Holder.Phase == SeatPhase.Held) == replicas.Wanted);
-        replicas.Processes[^1].Pause(4 * Second, stopsClock: false);
+        var taker = replicas.Processes[^1];
+        if (random.Percent(60))
+            Demand(Settles, SettleTime, () => taker.HasRecovered || taker.Journal.Rows.LastRows.Any());
+        taker.Pause(4 * Second, stopsClock: false);
     }
 
     private void StopClients()

@@ -48,6 +48,9 @@ internal sealed class SeatedGroup
     /// <summary>The membership at the end of the chosen log.</summary>
     public Membership Membership => Cluster.Membership;
 
+    /// <summary>The node whose last votes the database has lost unnoticed; null for none. Any other must never lack a vote.</summary>
+    public NodeId? Forgetful { get; set; }
+
     private World World => Cluster.World;
 
     /// <summary>Adds the stopped node of a process that may open its journal.</summary>
@@ -121,7 +124,9 @@ internal sealed class SeatedGroup
         if (!isForNode)
             return Cluster.Group.Find(to);
         var node = sender?.AddressOf(to.Node) is { } address ? NodeAt(address, to.Node) : AnyRunning(to.Node);
-        return node is null ? null : Cluster.RoleOf(node, to.Role);
+        return node is null ? null
+            : to.Role == Role.Acceptor && to.Node == Forgetful ? new ForgetfulAcceptor(_processes[node])
+            : Cluster.RoleOf(node, to.Role);
     }
 
     /// <summary>The node of a borrowed seat has the address of its borrower.</summary>
@@ -131,4 +136,25 @@ internal sealed class SeatedGroup
     /// <summary>Without the table, a sender knows only the Akka cluster, in which a former holder may still be a member.</summary>
     private Node? AnyRunning(NodeId id) =>
         _byId.GetValueOrDefault(id)?.FindAll(node => node.IsUp) is [_, ..] running ? World.Random.Pick(running) : null;
+
+    private sealed class ForgetfulAcceptor(JointProcess process) : IRecipient
+    {
+        public Process Process => Acceptor.Process;
+
+        public int ProcessIncarnation => Acceptor.ProcessIncarnation;
+
+        private RoleHost Acceptor => process.RoleOf(Role.Acceptor);
+
+        public void Take(Envelope envelope)
+        {
+            try
+            {
+                Acceptor.Take(envelope);
+            }
+            catch (AmnesiaException)
+            {
+                process.GiveUpForLostVotes();
+            }
+        }
+    }
 }
