@@ -78,6 +78,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     /// <summary>Null if every member with this cluster's name belongs in this cluster.</summary>
     public Namesakes? Namesakes { get; } = settings.MayShareName ? new(self.Id, settings.LinkWait) : null;
 
+    /// <summary>The downings in which this rule had no part.</summary>
+    public ForeignDownings Foreign { get; } = new(settings);
+
     private Registry? Current => _grantsInRegistry == _grants ? _registry : null;
 
     /// <summary>Whether this member describes the cluster for operators: of the reachable ones, it has registered first.</summary>
@@ -133,6 +136,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         _steppedAt = now;
         var mayJudge = MayJudge(now - _confirmedSince);
         Remember(now, others);
+        Foreign.Step(now, isConfirmed, effects);
         if (ReasonToStop(mayJudge) is { } reason)
         {
             (_isDown, IsAdmitted) = (true, false);
@@ -172,6 +176,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     /// <summary>Why this member must stop; null if it need not. A quarantined member may be unable to read the decision.</summary>
     protected virtual string? ReasonToStop(bool mayJudge) => _registry?.Downed.GetValueOrDefault(self.Id)
         ?? _registry?.DownRequests.GetValueOrDefault(self.Id)
+        ?? (Foreign.Survivor is { } survivor
+            ? $"It has no quorum, and has removed the voter at {ClusterLocks.AddressOf(survivor)}, which was downed but still runs."
+            : null)
         ?? (!mayJudge && _quarantinedBy.Order(StringComparer.Ordinal).FirstOrDefault() is { } other
             ? $"It was out of contact with the quorum, and {ClusterLocks.AddressOf(other)} has quarantined it."
             : null);
@@ -222,6 +229,8 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             peer.IsRegistered |= _registry?.Members.ContainsKey(member.Id) == true;
             if (!member.IsUnreachable)
                 peer.ReachableAt = now;
+            if (member.IsDown && peer.DecidedAt is null && _registry?.Downed.ContainsKey(member.Id) != true)
+                Foreign.Observe(now, member, hasLeases: peer.IsRegistered);
         }
     }
 

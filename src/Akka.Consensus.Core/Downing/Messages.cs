@@ -13,6 +13,9 @@ internal sealed record ClusterMember(string Id, NodeId? Node)
 
     /// <summary>Whether it is exiting or down. Akka then removes it without a decision.</summary>
     public bool IsGoing { get; init; }
+
+    /// <summary>Whether it is down. Unlike an exiting member, it has handed nothing over.</summary>
+    public bool IsDown { get; init; }
 }
 
 /// <summary>The times of the <see cref="DowningRule"/>.</summary>
@@ -32,6 +35,9 @@ internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan Stab
     /// link, <see cref="StableAfter"/> is enough.
     /// </summary>
     public TimeSpan LinkWait => StableAfter > 2 * SessionTimeToLive ? StableAfter : 2 * SessionTimeToLive;
+
+    /// <summary>How long no lease is taken after the removal of a downed member that has none; zero if Akka waits by itself.</summary>
+    public TimeSpan MarginWithoutLeases { get; init; } = StableAfter;
 
     /// <summary>Whether unrelated clusters with the same name may use the group. See <see cref="Namesakes"/>.</summary>
     public bool MayShareName { get; init; }
@@ -63,6 +69,9 @@ internal sealed record ReadRegistry : IOutcome;
 
 /// <summary>Identify the processes at the seed nodes, and report those that respond.</summary>
 internal sealed record IdentifySeeds : IOutcome;
+
+/// <summary>Connect to the address of a removed member, and report if its process answers.</summary>
+internal sealed record ProbeMember(string Id) : IOutcome;
 
 /// <summary>Down a member, which may be this one.</summary>
 internal sealed record DownMember(string Id, string Reason) : IOutcome;

@@ -64,6 +64,7 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
                 IsUnreachable = _unreachable.Contains(m.Key),
                 IsSuspectedHere = !cluster.FailureDetector.IsAvailable(m.Value.Address),
                 IsGoing = m.Value.Status is MemberStatus.Exiting or MemberStatus.Down,
+                IsDown = m.Value.Status is MemberStatus.Down,
             }),
     ];
 }

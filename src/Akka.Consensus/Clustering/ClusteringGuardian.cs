@@ -11,13 +11,18 @@ using Akka.Consensus.Locks.Session;
 namespace Akka.Consensus.Clustering;
 
 /// <summary>The actor that Akka.Cluster starts for our provider. It starts the join and the workarounds, and then the downing.</summary>
-internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsDeferred) : UntypedActor
+internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsDeferred) : UntypedActor, IWithTimers
 {
+    // Akka announces no new singleton or region. This is shorter than any failover in which the former instance can still run.
+    private static readonly TimeSpan LeaseCheckInterval = TimeSpan.FromSeconds(2);
+
     private readonly ExtendedActorSystem _system = cluster.System;
     private readonly ClusterView _view = new(cluster);
     private readonly IActorRef _retention = Start(Workaround.SystemMessages, Props.Create<SystemMessageRetention>(cluster));
     private readonly IActorRef _events = Start(Workaround.ClusterEvents, Props.Create<ReachabilityEvents>(cluster));
     private bool _hasJoined;
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
@@ -42,6 +47,14 @@ internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsD
                     .WithDeploy(Deploy.Local).WithDispatcher(Context.Props.Dispatcher), "view");
                 var downing = Props.Create<DowningActor>(cluster, client, rules, publisher, _retention, _events);
                 Context.ActorOf(downing.WithDeploy(Deploy.Local).WithDispatcher(Context.Props.Dispatcher), "downing");
+                Timers.StartPeriodicTimer(Actors.Tick.Instance, Actors.Tick.Instance, LeaseCheckInterval);
+                break;
+            case Actors.Tick when LeaseCheck.Of(_system).FindProblem() is { } problem:
+                // Not a downing: only a hand-over stops that actor before its successor starts.
+                Timers.CancelAll();
+                MemberState.Of(_system).DownReason = problem;
+                _system.ConsensusLog().Error("This node leaves the cluster. {0}", problem);
+                cluster.Leave(cluster.SelfAddress);
                 break;
             case Status.Failure failure:
                 var reason = MemberState.Of(_system).DownReason = failure.Cause.GetBaseException().Message;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Internals;
 
@@ -12,6 +13,8 @@ namespace Akka.Consensus.Clustering;
 /// </summary>
 public sealed class ConsensusDowningProvider : IDowningProvider
 {
+    internal const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
+
     private const string MarginKey = "akka.cluster.down-removal-margin";
 
     private readonly Cluster.Cluster _cluster;
@@ -22,12 +25,17 @@ public sealed class ConsensusDowningProvider : IDowningProvider
     {
         ArgumentNullException.ThrowIfNull(system);
         var config = system.Settings.Config;
-        DownRemovalMargin = config.GetString(MarginKey, "off") is "off" or "false" or "no" ? TimeSpan.Zero : config.GetTimeSpan(MarginKey);
+        DownRemovalMargin = IsMarginSet(config) ? config.GetTimeSpan(MarginKey)
+            : LeaseCheck.ConfiguresOtherLease(config) ? config.GetTimeSpan(StableAfterKey)
+            : TimeSpan.Zero;
         var seeds = config.GetStringList("akka.cluster.seed-nodes", []);
         (_cluster, _defersSeeds) = (cluster, seeds.Count > 0 && seeds.SequenceEqual(config.GetStringList("akka.consensus.seed-nodes", [])));
     }
 
-    /// <summary>Zero, unless <c>akka.cluster.down-removal-margin</c> is set. The leases prevent two instances from running.</summary>
+    /// <summary>
+    /// <c>akka.cluster.down-removal-margin</c>, if it is set. Otherwise zero, because the leases prevent two instances from running, or
+    /// <c>stable-after</c> if another lease implementation is configured.
+    /// </summary>
     public TimeSpan DownRemovalMargin { get; }
 
     /// <inheritdoc/>
@@ -36,4 +44,9 @@ public sealed class ConsensusDowningProvider : IDowningProvider
             .WithDeploy(Deploy.Local);
 
     internal static bool IsUsedBy(ActorSystem system) => Actors.DowningCheck.HasOurProvider(system);
+
+    /// <summary>A margin that the user has set counts even if it is zero.</summary>
+    internal static bool HasMargin(Configuration.Config config) => IsMarginSet(config) || LeaseCheck.ConfiguresOtherLease(config);
+
+    private static bool IsMarginSet(Configuration.Config config) => config.GetString(MarginKey, "off") is not ("off" or "false" or "no");
 }

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Locks;
@@ -46,5 +48,27 @@ public sealed class DowningOnNodesSpec(ITestOutputHelper output) : ConsensusSpec
         Assert.Equal(address.HostPort(), Assert.Single(summary.Downed).Address);
         Assert.Single(GroupLines.Of(summary), line => line.Contains($"{address.HostPort()} was downed", StringComparison.Ordinal));
         await Cluster.EachVoterVotesAsync();
+    }
+
+    [Fact]
+    public async Task A_voter_that_has_downed_all_others_by_hand_should_stop_when_the_network_heals()
+    {
+        var (voter, other) = (Cluster[Cluster.Roles[2]], Akka.Cluster.Cluster.Get(Cluster[Cluster.Roles[0]].System));
+        var own = Akka.Cluster.Cluster.Get(voter.System);
+        var stopping = voter.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        await LeaseGate.Of(voter.System).WaitForMemberLockAsync(default).WaitAsync(Patience);
+        var state = MemberState.Of(voter.System);
+        await Conductor.IsolateAsync(voter.Role);
+
+        foreach (var member in own.State.Members.Where(member => member.Address != own.SelfAddress))
+            own.Down(member.Address);
+        await UntilAsync(() => own.State.Members.Count == 1 && other.State.Members.All(member => member.Address != own.SelfAddress));
+        Assert.False(stopping.IsCancellationRequested);
+        foreach (var role in Cluster.Roles.Where(role => role != voter.Role))
+            await Conductor.PassThroughAsync(voter.Role, role);
+
+        await UntilAsync(() => stopping.IsCancellationRequested);
+        Assert.Contains("was downed but still runs", state.DownReason, StringComparison.Ordinal);
+        Assert.Equal(3, other.State.Members.Count);
     }
 }

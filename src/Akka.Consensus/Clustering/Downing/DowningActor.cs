@@ -41,6 +41,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, SessionClient client
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(Remote.ThisActorSystemQuarantinedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(Remote.QuarantinedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(Remote.AssociationErrorEvent));
         if (_settings.WitnessDirectory.Length > 0)
             Context.System.EventStream.Subscribe(Self, typeof(Remote.DisassociatedEvent));
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TickInterval);
@@ -95,17 +96,25 @@ internal sealed class DowningActor(Cluster.Cluster cluster, SessionClient client
             case Remote.QuarantinedEvent quarantine:
                 Rule.Quarantined(_view.IdOf(new UniqueAddress(quarantine.Address, quarantine.Uid)));
                 break;
+            case Remote.AssociationErrorEvent failed when IsRefusedByQuarantine(failed.Cause):
+                Rule.Foreign.Answered(Clock.Now, ClusterLocks.AddressOf(_view.IdOf(new UniqueAddress(failed.RemoteAddress, uid: 0))));
+                break;
         }
 
         if (_view.Self is not null)
             Step();
     }
 
+    /// <summary>Akka reports only in this text that the handshake has reached a process which it has quarantined.</summary>
+    private static bool IsRefusedByQuarantine(Exception? cause) =>
+        cause?.GetBaseException().Message.Contains("UID that has been quarantined", StringComparison.Ordinal) == true;
+
     private void Step()
     {
         var others = _view.Others(_settings);
         Rule.Step(Clock.Now, others, _memberLock?.State == LockState.Held, _effects);
-        _gate.DependOn(Rule.IsAdmitted && JoinCheck.Of(Context.System).Passed.IsCompleted ? _memberLock : null);
+        var mayTakeLeases = Rule.IsAdmitted && Rule.Foreign.AllowsLeases(Clock.Now) && JoinCheck.Of(Context.System).Passed.IsCompleted;
+        _gate.DependOn(mayTakeLeases ? _memberLock : null);
         foreach (var effect in _effects.Items)
             Execute(effect.Outcome);
         _effects.Clear();
@@ -144,6 +153,10 @@ internal sealed class DowningActor(Cluster.Cluster cluster, SessionClient client
             case IdentifySeeds:
                 foreach (var seed in DowningSetup.SeedsOf(cluster))
                     IdentifyAsync(seed).PipeTo(Self, failure: _ => new SeedIdentified(null));
+                break;
+            case ProbeMember probe:
+                _ = IdentifyAsync(Address.Parse($"{cluster.SelfAddress.Protocol}://{cluster.SelfAddress.System}@"
+                    + ClusterLocks.AddressOf(probe.Id).Split('@')[^1]));
                 break;
             case DownMember down when down.Id == Id:
                 _state.DownReason = down.Reason;

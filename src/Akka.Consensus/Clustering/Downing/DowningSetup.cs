@@ -38,8 +38,10 @@ internal static class DowningSetup
                 + "an actor has stopped. If a singleton or a shard then stays unreachable, restart this member.");
         }
 
-        return new DowningSettings(settings.Client.SessionTimeToLive, config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"))
+        var stableAfter = config.GetTimeSpan(ConsensusDowningProvider.StableAfterKey);
+        return new DowningSettings(settings.Client.SessionTimeToLive, stableAfter)
         {
+            MarginWithoutLeases = ConsensusDowningProvider.HasMargin(config) ? TimeSpan.Zero : stableAfter,
             MayShareName = mayShareName,
             HasSeats = settings.Limits.HasSeats,
             RetainsMessages = Workaround.SystemMessages.IsOn(system),

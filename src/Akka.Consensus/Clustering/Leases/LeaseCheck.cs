@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Consensus.Internals;
+using Akka.Coordination;
 
 namespace Akka.Consensus.Clustering.Leases;
 
@@ -57,18 +58,36 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
         }
     }
 
-    /// <exception cref="ConsensusConfigurationException">A singleton or region was started with settings that have no lease.</exception>
+    /// <summary>Whether singletons or shards use a lease whose loss does not stop them ahead of their queued messages.</summary>
+    public static bool ConfiguresOtherLease(Config config) => SectionsIn(config)
+        .Any(section => config.GetString($"{section}.use-lease", "") is [_, ..] path && !IsOurs(config, path));
+
+    /// <exception cref="ConsensusConfigurationException">See <see cref="FindProblem()"/>.</exception>
     public void Require()
     {
-        if (FindUnleased().FirstOrDefault() is { } unleased)
-            throw new ConsensusConfigurationException(Describe(unleased));
+        if (FindProblem() is { } problem)
+            throw new ConsensusConfigurationException(problem);
     }
 
-    /// <summary>Logs, once, each actor that was started later without a lease, and each region without a durable coordinator.</summary>
+    /// <summary>Describes a running singleton or region whose successor could start too early; null if there is none.</summary>
+    public string? FindProblem()
+    {
+        var singletons =
+            from manager in TopActors()
+            let settings = manager.Argument<ClusterSingletonManagerSettings>()
+            where settings is not null
+            select FindProblem(manager.Path, settings.LeaseSettings, settings.RemovalMargin);
+        var regions =
+            from region in AkkaSharding.Regions(system)
+            let settings = AkkaSharding.SettingsOf(region)
+            where settings is not null
+            select FindProblem(region.Path, settings.Lease, ownMargin: TimeSpan.Zero);
+        return singletons.Concat(regions).FirstOrDefault(problem => problem is not null);
+    }
+
+    /// <summary>Logs, once, each region without a durable coordinator, and an outdated Sharding.</summary>
     public void Report()
     {
-        foreach (var problem in FindUnleased().Select(Describe).Where(IsNew))
-            system.ConsensusLog().Error("{0}", problem);
         var inMemory = AkkaSharding.Regions(system).Where(region => AkkaSharding.UsesInMemoryJournal(system, region));
         foreach (var region in inMemory.Select(region => region.Path.Name).Where(IsNew))
         {
@@ -88,13 +107,24 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
         bool IsNew(string finding) => _reported.TryAdd(finding, true);
     }
 
-    private static string Describe(ActorPath unleased) =>
-        $"{unleased.ToStringWithoutAddress()} has no lease, so with {nameof(ConsensusDowningProvider)} it can run on two nodes at once. "
-        + "Create its settings from the ActorSystem's configuration, and do not remove their LeaseSettings.";
+    // The section of LeasePath may be added after the provider is created.
+    private static bool IsOurs(Config config, string path) => path == LeasePath
+        || config.GetString($"{path}.lease-class", "").Split(',')[0].Trim() == "Akka.Consensus.Lease.ConsensusLease";
 
-    private IEnumerable<ActorPath> FindUnleased() =>
-        TopActors().Where(actor => actor.Argument<ClusterSingletonManagerSettings>() is { LeaseSettings: null })
-            .Concat(AkkaSharding.Regions(system).Where(r => AkkaSharding.SettingsOf(r) is { Lease: null })).Select(a => a.Path);
+    private string? FindProblem(ActorPath actor, LeaseUsageSettings? lease, TimeSpan ownMargin)
+    {
+        if (lease is null)
+        {
+            return $"{actor.ToStringWithoutAddress()} has no lease, so with {nameof(ConsensusDowningProvider)} it can run on two nodes at "
+                + "once. Create its settings from the ActorSystem's configuration, and do not remove their LeaseSettings.";
+        }
+
+        var config = system.Settings.Config;
+        var hasMargin = ownMargin > TimeSpan.Zero || ConsensusDowningProvider.HasMargin(config);
+        return hasMargin || IsOurs(config, lease.LeaseImplementation) ? null
+            : $"{actor.ToStringWithoutAddress()} uses the lease {lease.LeaseImplementation}, so it can still process queued messages while "
+                + "its successor runs. Remove its own LeaseImplementation, or set akka.cluster.down-removal-margin, for example to 20s.";
+    }
 
     private IEnumerable<IActorRef> TopActors() => ChildrenOf(system.FindLocal("user")).Concat(ChildrenOf(system.FindLocal("system")))
         .SelectMany(top => ChildrenOf(top).Prepend(top));
