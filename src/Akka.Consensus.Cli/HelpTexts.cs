@@ -69,13 +69,14 @@ internal static class HelpTexts
           the options above; each --config FILE, the last one first (without any, DIR/node.conf if it exists);
           the files in hocon/ beside this program; the defaults for node-1, node-2 and node-3 on the ports 4053 to 4055.
         A FILE may include other files, and refer to environment variables as ${NAME}, or as ${?NAME} if the variable may be unset.
-        Nodes with --name bootstrap their group, add new nodes and replace lost disks automatically. --join forbids the bootstrap.
+        Nodes with --name add new nodes and replace lost disks automatically. Only the --bootstrap-nodes create a group, unless they --join.
         A node that listens beyond this host needs mutual TLS (--certificate, --key and --authority, or akka.consensus.tls in a FILE), a
         group key (AKKA_CONSENSUS_GROUP_KEY) and an operator secret (AKKA_CONSENSUS_OPERATOR_SECRET), the same on all nodes. Clients have
         no group key. akka.consensus.allow-plaintext = on lifts these requirements. With TLS, seed nodes begin with akka.ssl.tcp://.
 
         Examples:
-          akka-consensus node --name $HOSTNAME --listen 0.0.0.0 --advertise $HOSTNAME --peers a,b,c --bootstrap-nodes a,b,c
+          akka-consensus node --name $HOSTNAME --listen 0.0.0.0 --advertise $HOSTNAME --peers a,b,c --bootstrap-nodes a,b,c \
+            --data /var/lib/akka-consensus
           akka-consensus node --id node-2 --data akka-consensus-data/node-2      restart a node that `up` has started
           akka-consensus node --id node-4 --join                                 start a further node; then run `members add node-4`
           akka-consensus node --id a --config site.conf --config a.conf --data /var/lib/akka-consensus

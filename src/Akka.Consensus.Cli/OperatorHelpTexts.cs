@@ -119,8 +119,8 @@ internal static class OperatorHelpTexts
     public const string Restore = """
         Run this command for one node only. That node becomes the only voter of a new group. Stop the old group first.
         With names, start the other nodes with empty data directories. With ids, use new ids, and add the nodes with `members add`.
-        All sessions are closed, and every new token is higher than every token of the backup's epoch. If the group was restored or
-        recovered since this backup was taken, give an --epoch above the one that was printed then.
+        All sessions are closed. New tokens follow this host's clock, so they are higher than all earlier ones.
+        The command asks for a confirmation, because nodes of the old group stop if they meet the new one. In a script, add --force.
         To try out a backup while the real group runs, add --drill.
 
         Examples:
@@ -128,7 +128,7 @@ internal static class OperatorHelpTexts
           akka-consensus restore monday.backup --drill --name shop-0 --data drill --appsettings appsettings.json --environment Staging
           akka-consensus restore monday.backup --id a --config site.conf --config a.conf --data /var/lib/akka-consensus
 
-        Exit codes: 0 success; 1 the file is damaged, or the data directory has a journal; 64 invalid usage or configuration.
+        Exit codes: 0 success; 1 not confirmed, the file is damaged, or the data directory has a journal; 64 invalid usage or configuration.
         """;
 
     public const string Recover = """

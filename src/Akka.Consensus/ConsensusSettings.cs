@@ -47,8 +47,8 @@ public sealed class ConsensusSettings
         Environment = config.GetString("environment", "");
         IsForDevelopment = config.GetSwitch("development", Section);
         Role = Required(config, "role");
-        DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
-            ? DataDirectoryPath.Expand(folder)
+        DataDirectory = DataDirectoryPath.In(config) is { Length: > 0 } folder
+            ? folder
             : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty.");
         WitnessDirectory = DataDirectoryPath.Expand(config.GetString("witness-dir", "") ?? "");
         Journal = JournalSettings.Create(config);
@@ -106,7 +106,7 @@ public sealed class ConsensusSettings
     /// <summary>This node's failure domain; empty if it names none.</summary>
     internal string Zone { get; }
 
-    /// <summary>The names of the nodes that may bootstrap a group; empty for all.</summary>
+    /// <summary>The names of the nodes that may bootstrap a group.</summary>
     internal ImmutableArray<string> BootstrapNodes { get; }
 
     /// <summary>Host names at which other members may run.</summary>

@@ -18,6 +18,7 @@ internal static class StandaloneVoters
     [
         Cli, "node", "--name", $"node-{voter}", "--data", $"node-{voter}", "--config", Settings, "--listen", PlaceOf(voter),
         "--peers", string.Join(',', Enumerable.Range(0, Layout.Voters).Select(PlaceOf)),
+        "--bootstrap-nodes", string.Join(',', Enumerable.Range(0, Layout.Voters).Select(index => $"node-{index}")),
     ];
 
     /// <summary>Writes their settings, and a certificate that all processes share.</summary>

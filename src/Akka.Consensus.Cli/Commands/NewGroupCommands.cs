@@ -12,6 +12,8 @@ internal static class NewGroupCommands
     // Scripts of releases before 0.4 send this one.
     private const string EarlierSentence = "the other voters are lost for good";
 
+    private const string RestoreSentence = "the old group is stopped";
+
     public static Command CreateRestore()
     {
         var (file, epoch, json) = (BackupCommand.FileArgument(), EpochOption(), ClusterQuery.JsonOption());
@@ -19,17 +21,27 @@ internal static class NewGroupCommands
         {
             Description = "Only try out the backup: the node stops no other node, adds none, and joins no Akka cluster.",
         };
-        var command = new Command("restore", "Create a new group from a backup, in an empty data directory.") { file, epoch, drill, json };
+        var force = new Option<bool>("--force") { Description = "Do not ask for the confirmation that the old group is stopped." };
+        var command = new Command("restore", "Create a new group from a backup, in an empty data directory.")
+        {
+            file, epoch, drill, force, json,
+        };
         var (node, application) = (new NodeOptions(command), new AppSettings(command));
-        command.SetAction(parsed =>
+        command.SetAction(async parsed =>
         {
             var backup = BackupCommand.Read(parsed.GetRequiredValue(file));
-            var next = EpochAfter(backup.Membership, parsed.GetValue(epoch));
-            var own = node.IdIn(parsed) ?? application.Read(parsed)?.GetString("akka.consensus.node-id");
-            return backup.Membership.UsedIds.Any(id => id.Value == own)
-                ? throw new CliException($"The old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}. Give a new --id.")
-                : RestoreAsync(backup, node.LoadStopped(parsed, NodeStart.Restore, application), node.Repeat(parsed), next,
-                    parsed.GetValue(drill), parsed.GetValue(json));
+            var (next, isDrill) = (EpochAfter(backup.Membership, parsed.GetValue(epoch)), parsed.GetValue(drill));
+
+            // Loading the settings writes into the data directory, so these two come first. The id may also be in a file.
+            RefuseUsedId(backup, node.IdIn(parsed));
+            if (!isDrill && !parsed.GetValue(force))
+                ConfirmRestore();
+            var settings = node.LoadStopped(parsed, NodeStart.Restore, application);
+            RefuseUsedId(backup, settings.Id);
+            using var pid = PidFile.Claim(settings.Id, settings.Folder);
+            await using var offline = new OfflineNode(settings.Config) { MinTokenEpoch = parsed.GetValue(epoch) };
+            await offline.RestoreAsync(backup, next, isDrill);
+            return SayWhatIsNext(settings, node.Repeat(parsed), next, isDrill, parsed.GetValue(json));
         });
         return command;
     }
@@ -47,7 +59,7 @@ internal static class NewGroupCommands
 
     private static Option<int> EpochOption()
     {
-        var option = Numbers.Option("--epoch", "The epoch of the new tokens [default: the next one]", 0, 1, BeginEpoch.Max);
+        var option = Numbers.Option("--epoch", "Move the tokens to this epoch, above all tokens of lower ones.", 0, 1, BeginEpoch.Max);
         option.DefaultValueFactory = null;
         return option;
     }
@@ -59,12 +71,24 @@ internal static class NewGroupCommands
             $"The new epoch must be above the old one, {old.Epoch}, and at most {BeginEpoch.Max}.", ExitCodes.Usage);
     }
 
-    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, string options, int epoch, bool isDrill, bool json)
+    private static void RefuseUsedId(Backup backup, string? own)
     {
-        using var pid = PidFile.Claim(settings.Id, settings.Folder);
-        await using var node = new OfflineNode(settings.Config);
-        await node.RestoreAsync(backup, epoch, isDrill);
-        return SayWhatIsNext(settings, options, epoch, isDrill, json);
+        if (backup.Membership.UsedIds.Any(id => id.Value == own))
+            throw new CliException($"The old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}. Give a new --id.");
+    }
+
+    private static void ConfirmRestore()
+    {
+        Terminal.Error.Lines(
+        [
+            "The new group replaces the group of this backup. If nodes of that group still run and meet the new one, they stop.",
+            $"To continue, type: {RestoreSentence}",
+        ]);
+        if (Terminal.ReadLine()?.Trim() != RestoreSentence)
+        {
+            throw new CliException("The confirmation does not match, so nothing was changed. To try out a backup, add --drill. "
+                + "To confirm in a script, add --force.");
+        }
     }
 
     private static async Task<int> RecoverAsync(NodeSettings settings, string options, int given, bool json)
@@ -72,17 +96,17 @@ internal static class NewGroupCommands
         var nothing = new CliException(
             $"{settings.Folder} contains no member's journal. Give a surviving node's data directory with --data.");
         using var pid = Directory.Exists(settings.Folder) ? PidFile.Claim(settings.Id, settings.Folder) : throw nothing;
-        await using var node = new OfflineNode(settings.Config);
+        await using var node = new OfflineNode(settings.Config) { MinTokenEpoch = given };
         var survivor = await node.ReadAsync();
         var epoch = survivor.Acceptor.VotingPermission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
-        Warn(json ? Terminal.Error : Terminal.Out, settings, survivor, epoch);
+        Warn(json ? Terminal.Error : Terminal.Out, settings, survivor);
         if (Terminal.ReadLine()?.Trim() is not (Sentence or EarlierSentence))
             throw new CliException("The confirmation does not match, so nothing was changed.");
         await node.RecoverAsync(survivor, epoch);
         return SayWhatIsNext(settings, options, epoch, isDrill: false, json);
     }
 
-    private static void Warn(LineWriter to, NodeSettings settings, Survivor survivor, int epoch)
+    private static void Warn(LineWriter to, NodeSettings settings, Survivor survivor)
     {
         var id = settings.Id;
         var (log, saved) = (survivor.Acceptor, survivor.Snapshot?.Index.Value ?? 0);
@@ -96,7 +120,6 @@ internal static class NewGroupCommands
                 ? "Registers that were decided without this node are lost, too."
                 : "This node does not vote, so it lacks most registers. Recover a voter if one has survived.",
             $"All sessions are closed. These members are refused from now on: {string.Join(", ", others)}.",
-            $"Tokens get epoch {epoch}. If another recovery or restore has used a later one, stop here, and give a higher --epoch.",
             DescribeFolder(settings),
             $"To continue, type: {Sentence}",
         ]);
@@ -135,8 +158,6 @@ internal static class NewGroupCommands
         Terminal.Out.Lines(
         [
             "Clients of the old group may still believe that they hold locks. Stop them first, or wait for the longest session-ttl.",
-            $"New tokens are higher than those of any earlier restore into epoch {epoch}. If the group had reached a later epoch, repeat "
-                + "this with a higher --epoch.",
             howToStart,
             name.Length > 0
                 ? "Then start the other nodes with empty data directories. They are added automatically."

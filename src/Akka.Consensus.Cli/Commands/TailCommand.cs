@@ -45,7 +45,7 @@ internal static class TailCommand
                 var page = await reader.NextAsync(after, stop);
                 if (EpochOf(locks) != epoch)
                 {
-                    (page, clients) = (await reader.EpochAsync(EpochOf(locks), stop), new ClientNames(locks));
+                    (page, clients) = (await reader.AboveAsync(((ReplicatedLocks)locks).Client.RestoredAt(), stop), new ClientNames(locks));
                     (after, epoch) = (page.Since, EpochOf(locks));
                     Failures.Warn($"The group was restored or recovered, in epoch {epoch}. Log indexes may repeat.");
                 }

@@ -31,7 +31,7 @@ internal sealed class NodeOptions
     private readonly Option<string> _zone = Text("--zone", "NAME", "With --name: the node's zone. The voters are spread over the zones.");
 
     private readonly Option<string> _bootstrapNodes =
-        Text("--bootstrap-nodes", "NAME,...", "With --name: the nodes that may bootstrap a new group [default: any]");
+        Text("--bootstrap-nodes", "NAME,...", "With --name: the nodes that may bootstrap a new group [default: none]");
 
     private readonly Option<string> _peers = Text("--peers", "HOST:PORT,...",
         "The hosts of other nodes. Every address of a name is tried.");
@@ -43,7 +43,7 @@ internal sealed class NodeOptions
 
     private readonly Option<string> _data = new("--data")
     {
-        Description = $"The node's data directory [default: {LocalCluster.UsualFolder}/ID]",
+        Description = $"The node's data directory, required with --name [default: {LocalCluster.UsualFolder}/ID]",
         HelpName = "DIR",
     };
 

@@ -39,8 +39,11 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         id ??= given.GetString("akka.consensus.node-id", "") is { Length: > 0 } configured ? configured : null;
         if (id is null == (name.Length == 0))
             throw new CliException($"A node needs either --name ({NameKey}) or --id. See `akka-consensus node --help`.", ExitCodes.Usage);
-        var folder = Path.GetFullPath(
-            DataDirectoryPath.Expand(data ?? given.GetString(DataKey) ?? Path.Combine(LocalCluster.UsualFolder, id ?? name)));
+        var usual = Path.Combine(LocalCluster.UsualFolder, id ?? name);
+        data ??= given.GetString(DataKey) ?? (id is not null ? usual : throw new CliException("A node with a name needs a data directory "
+            + $"on a durable disk. Give --data. If this node has run without it, its journal is in {Path.GetFullPath(usual)}.",
+            ExitCodes.Usage));
+        var folder = Path.GetFullPath(DataDirectoryPath.Expand(data));
         var own = Path.Combine(folder, ConfigFileName);
         if (files.Count == 0 && id is not null && start != NodeStart.AsConfigured)
             LocalCluster.WriteJoining(id, folder, isFirst: start == NodeStart.Restore);
@@ -98,7 +101,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     {
         var (tls, nameOf) = TlsOptions.Choose(options, given, Environment.GetEnvironmentVariable);
         var join = start == NodeStart.AsConfigured ? Config.Empty : ConfigurationFactory.ParseString(LocalCluster.JoinSetting);
-        var below = HoconFiles.Stack(join, tls, given, HoconFiles.Node(), id is null ? NamedDefaults() : LocalDefaults(id));
+        var below = HoconFiles.Stack(join, tls, given, HoconFiles.Node(), id is null ? NamedDefaults(folder) : LocalDefaults(id));
         ConsensusSettings.Create(below.WithFallback(Consensus.DefaultConfig()));
         MisplacedSettings.RefuseUnprotected(below);
         var hasPeers = !HostAndPort.ListOf(below, PeersKey).IsEmpty;
@@ -124,7 +127,8 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         return config;
     }
 
-    private static Config NamedDefaults() => ConfigurationFactory.ParseString($"{Tcp}.port = {HostAndPort.UsualPort}");
+    private static Config NamedDefaults(string folder) =>
+        ConfigurationFactory.ParseString($"{Tcp}.port = {HostAndPort.UsualPort}, {DataKey} = {HoconFiles.Quoted(folder)}");
 
     private static Config LocalDefaults(string id) =>
         LocalCluster.Default.Nodes.FirstOrDefault(node => node.Id == id) is { } node

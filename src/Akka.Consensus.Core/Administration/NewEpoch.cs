@@ -1,7 +1,11 @@
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 using AcceptorCheckpoint = Akka.Consensus.Core.MultiPaxos.AcceptorCheckpoint;
 using AcceptorState = Akka.Consensus.Core.MultiPaxos.AcceptorState;
 
@@ -12,7 +16,7 @@ namespace Akka.Consensus.Core.Administration;
 /// ordinary changes of members. Its log is the old one, followed by <see cref="BeginEpoch"/> and a stop-sign. So the application's state
 /// machines are not needed until the node starts.
 /// </summary>
-/// <param name="Epoch">The new epoch. It must be above every epoch that the old group has had.</param>
+/// <param name="Epoch">The new <see cref="Membership.Epoch"/>. It must be above the old group's.</param>
 /// <param name="Group">A random number that identifies the new group.</param>
 internal sealed record NewEpoch(int Epoch, long Group)
 {
@@ -21,6 +25,9 @@ internal sealed record NewEpoch(int Epoch, long Group)
 
     /// <summary>See <see cref="BeginEpoch.Floor"/>.</summary>
     public long Floor { get; init; }
+
+    /// <summary>The lowest epoch that the operator accepts for the tokens.</summary>
+    public int MinTokenEpoch { get; init; }
 
     /// <summary>The format of the new group, whichever the old one had.</summary>
     public int Level { get; init; } = Versions.Current;
@@ -38,7 +45,7 @@ internal sealed record NewEpoch(int Epoch, long Group)
     /// transactions would take a new node for the one that has their decision.
     /// </summary>
     public AcceptorCheckpoint Restore(NodeId self, long incarnation, Snapshot snapshot, Membership old) =>
-        Continue(new Genesis(self, [], incarnation), position: 0, new ChainedLog(snapshot.Index, snapshot.Log), old);
+        Continue(new Genesis(self, [], incarnation), position: 0, new ChainedLog(snapshot.Index, snapshot.Log), snapshot, old);
 
     /// <summary>
     /// The log that continues a survivor's. Entries that it has only accepted are kept, because clients may have seen them succeed.
@@ -51,11 +58,45 @@ internal sealed record NewEpoch(int Epoch, long Group)
             return null;
         if (snapshot is not null && (snapshot.Index > log.Last || log.FingerprintAt(snapshot.Index) != snapshot.Log))
             log = new ChainedLog(snapshot.Index, snapshot.Log);
-        return Continue(genesis, survivor.Mark.Position, log, survivor.Membership);
+        return Continue(genesis, survivor.Mark.Position, log, snapshot, survivor.Membership);
     }
 
-    private AcceptorCheckpoint Continue(Genesis genesis, long position, ChainedLog log, Membership old)
+    /// <summary>The highest token of the snapshot, or the highest floor in the log after it.</summary>
+    private static FencingToken LastToken(ChainedLog log, Snapshot? snapshot)
     {
+        var locks = new LockTable(TableLimits.Standard);
+        if (snapshot is { State.Length: > 0 })
+        {
+            var reader = new StateReader(snapshot.State.Join());
+            MembershipCodec.Read(reader);
+            try
+            {
+                new SessionTable(new StateMachineTable(locks, registered: [], report: (_, _) => { })).Read(snapshot.Index, reader);
+            }
+            catch (CannotApplyException)
+            {
+                // Only the application can read its state machines. They come after the locks.
+            }
+        }
+
+        foreach (var floor in log.After(snapshot?.Index ?? log.Start).Where(entry => entry is BeginEpoch or RaiseTokens))
+            locks.Apply(LogIndex.Zero, floor);
+        return locks.LastToken;
+    }
+
+    /// <summary>
+    /// The tokens keep their epoch, so that a later group can exceed them without knowing of this one. But a clock that is behind the old
+    /// tokens would let the new group repeat those that were granted after the backup.
+    /// </summary>
+    private int TokenEpochAfter(FencingToken last)
+    {
+        var least = last.Number < Floor ? last.Epoch : Math.Min(last.Epoch + 1, BeginEpoch.Max);
+        return Math.Max(least, Math.Max(MinTokenEpoch, BeginEpoch.Usual));
+    }
+
+    private AcceptorCheckpoint Continue(Genesis genesis, long position, ChainedLog log, Snapshot? snapshot, Membership old)
+    {
+        var begin = new BeginEpoch(TokenEpochAfter(LastToken(log, snapshot))) { Floor = Floor };
         var last = log.Last + 2;
         var membership = new Membership
         {
@@ -72,7 +113,7 @@ internal sealed record NewEpoch(int Epoch, long Group)
             Retired = [.. old.UsedIds.Where(id => id != genesis.Node)],
         };
         return new AcceptorCheckpoint(genesis, position + 1, Ballot.Zero, Ballot.Zero, log.Start, log.FingerprintAt(log.Start),
-            [.. log.After(log.Start), new BeginEpoch(Epoch) { Floor = Floor }, new Reconfigure(membership, IsStopSign: true)], last)
+            [.. log.After(log.Start), begin, new Reconfigure(membership, IsStopSign: true)], last)
         {
             Membership = membership,
         };

@@ -44,7 +44,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     // The leader under which the learner got the first query that may still wait there; null if there is no such query.
     private Ballot? _heldUnder;
 
-    // The last ballot that has begun with RaiseTokens.
+    // The last ballot for which RaiseTokens has run.
     private Ballot _raisedIn = Ballot.Zero;
 
     /// <summary>The membership that is durable on this node.</summary>
@@ -62,7 +62,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>If set, a sole voter begins its first ballot with a <see cref="BeginEpoch"/> that has this floor.</summary>
     public long? ResetFloor { private get; set; }
 
-    /// <summary>If set, each ballot begins with <see cref="RaiseTokens"/>. It returns the Unix time.</summary>
+    /// <summary>Returns the Unix time, from which the tokens get their floor; null for no floor.</summary>
     public Func<TimeSpan>? WallClock { private get; set; }
 
     /// <summary>Whether the group has registered this node's journal.</summary>
@@ -350,12 +350,20 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     }
 
     /// <summary>This runs in the step in which phase 2 begins, so no other proposal of the ballot can come first.</summary>
+    /// <remarks>
+    /// A log of at most one entry has granted no lock, so <see cref="BeginEpoch"/> takes none away. A longer log has that entry already,
+    /// unless an earlier release began it. Groups on disks cannot use <see cref="Members.RaiseTokens"/>, which their format lacks.
+    /// </remarks>
     private void RaiseTokens(Effects effects)
     {
         if (WallClock is null || proposer.Phase is not Phase.Leading || _raisedIn == proposer.Ballot)
             return;
         _raisedIn = proposer.Ballot;
-        var isProposed = requests.Propose(new RaiseTokens(BeginEpoch.FloorAt(WallClock())));
+        var isNewGroup = proposer.Adopted <= LogIndex.Zero.Next;
+        if (!isNewGroup && !settings.HasSeats)
+            return;
+        var floor = BeginEpoch.FloorAt(WallClock());
+        var isProposed = requests.Propose(isNewGroup ? new BeginEpoch(BeginEpoch.Usual) { Floor = floor } : new RaiseTokens(floor));
         Invariant.Require(proposer.IsSealed || (isProposed && requests.Count == 1), "A ballot raises the tokens before anything else.");
         proposer.Flush(effects);
     }

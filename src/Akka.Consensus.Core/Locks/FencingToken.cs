@@ -12,7 +12,7 @@ public readonly record struct FencingToken(long Value) : IComparable<FencingToke
 {
     private const int NumberBits = 48;
 
-    /// <summary>Raised only by an operator, after a disaster.</summary>
+    /// <summary>Usually 1. It rises only in a restore, if an operator asks for that, or if the host's clock is behind.</summary>
     public int Epoch => (int)(Value >> NumberBits);
 
     /// <summary>Rises with each grant of an epoch. It is at least the log index of the grant, and may jump.</summary>

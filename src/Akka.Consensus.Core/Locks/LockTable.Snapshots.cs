@@ -6,6 +6,9 @@ namespace Akka.Consensus.Core.Locks;
 // How the table is written to a snapshot, and restored from one.
 internal partial class LockTable
 {
+    /// <summary>Every later token is above this one.</summary>
+    public FencingToken LastToken => new(_lastNumber);
+
     /// <summary>Writes the whole table into a snapshot.</summary>
     public virtual void Write(StateWriter writer)
     {

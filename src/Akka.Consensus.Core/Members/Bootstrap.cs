@@ -38,8 +38,13 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
 
     /// <summary>What <see cref="DescribeWait"/> returns with <see cref="HasFormerJournal"/>, until the node has met a member.</summary>
     public const string RemembersGroup = "No member of a group is reachable, but this node's database contains the journal of one. That "
-        + "forbids a bootstrap, because a second group would repeat fencing tokens. Start the group's nodes with their data directories, "
+        + "forbids a bootstrap, because a new group would lose that group's data. Start the group's nodes with their data directories, "
         + "or restore a backup. To discard the group instead, see 'Begin again' in the manual's page Storage.";
+
+    /// <summary>What <see cref="DescribeWait"/> returns without <see cref="Names"/>, until the node has met a member.</summary>
+    public const string LacksNames = "No member of a group is reachable, and no node may bootstrap one, because "
+        + "akka.consensus.bootstrap-nodes is empty. For a first installation, set it (BootstrapNodes, --bootstrap-nodes) to the names of "
+        + "the first voters, on each of them. If the group exists already, start its nodes, and check that this node can reach them.";
 
     // In election timeouts: how long a node looks for an existing group before it pledges.
     private const int TimeoutsToSettle = 3;
@@ -61,7 +66,7 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     /// <summary>Whether the node's database shows that a group has existed. That forbids a bootstrap too.</summary>
     public bool HasFormerJournal { get; init; }
 
-    /// <summary>The names of the nodes that may be first voters; empty for all.</summary>
+    /// <summary>The names of the nodes that may be first voters. A node that is not listed can only be added to a group.</summary>
     public ImmutableArray<string> Names { get; init; } = [];
 
     /// <summary>Set by the shell.</summary>
@@ -144,7 +149,7 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     private static long NextRound(NewJournal journal, IReadOnlyList<Greeting> heard) =>
         heard.Select(g => g.Hello.Pledge).Append(journal.Pledge).Max(pledge => pledge?.Revision ?? 0) + 1;
 
-    private bool IsListed(NodeId node) => Names.IsEmpty || Names.Contains(NodeName.Of(node));
+    private bool IsListed(NodeId node) => Names.Contains(NodeName.Of(node));
 
     private IEnumerable<NodeId> Missing(Membership pledge, IReadOnlyList<Greeting> heard) =>
         pledge.Voters.Where(voter => voter != self && !heard.Any(g => g.Node == voter && g.Hello.Pledge?.Group == pledge.Group));
@@ -213,13 +218,15 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     /// <summary>Why this node proposes no pledge of its own; null if it may.</summary>
     private string? FindObstacle(NewJournal journal, IReadOnlyList<Greeting> heard)
     {
+        if (Names.IsEmpty)
+            return LacksNames;
         if (heard.Where(g => g.Hello.Voters != voters).ToList() is [var dissenter, ..])
         {
             return $"{dissenter.Node} is configured for {dissenter.Hello.Voters} voters, and this node for {voters}. Give all nodes the "
                 + "same akka.consensus.voters.";
         }
 
-        if (!Names.IsEmpty && Names.Length < voters)
+        if (Names.Length < voters)
             return $"A new group needs {voters} voters, but akka.consensus.bootstrap-nodes names only {Names.Length}. Add the others.";
         if (!IsListed(self))
             return $"Only {string.Join(", ", Names)} may bootstrap a group (akka.consensus.bootstrap-nodes). This node waits to be added.";

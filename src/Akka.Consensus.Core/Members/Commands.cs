@@ -16,9 +16,20 @@ internal sealed record Reconfigure(Membership Next, bool IsStopSign) : Command
     }
 }
 
-/// <summary>The first entry of a restored group. It ends all sessions, and puts later fencing tokens above all earlier ones (R7).</summary>
+/// <summary>Begins a new or restored group. It ends all sessions, and puts later fencing tokens above all earlier ones (R7).</summary>
+/// <remarks>
+/// A new group knows nothing about earlier ones, so only the wall clock can order their tokens. All groups therefore share the epoch
+/// <see cref="Usual"/>, and differ in their <see cref="Floor"/>.
+/// </remarks>
+/// <param name="Epoch">The epoch of the tokens. It need not be the <see cref="Membership.Epoch"/>.</param>
 internal sealed record BeginEpoch(int Epoch) : Command
 {
+    /// <summary>
+    /// Not 0, because earlier releases moved the tokens to epoch 1 in a first restore. Not higher, because such a release must be able to
+    /// restore a new group's backup, and then uses epoch 1.
+    /// </summary>
+    public const int Usual = 1;
+
     /// <summary>The last epoch. The tokens of a later one would exceed <see cref="Command.MaxNumber"/>.</summary>
     public const int Max = 4095;
 
@@ -29,7 +40,7 @@ internal sealed record BeginEpoch(int Epoch) : Command
     private static readonly TimeSpan Step = TimeSpan.FromMicroseconds(20);
     private static readonly TimeSpan StartOf2026 = TimeSpan.FromSeconds(1_767_225_600);
 
-    /// <summary>The numbers of the epoch's tokens are above this. It tells two restores of one backup apart.</summary>
+    /// <summary>The numbers of the epoch's tokens are above this. It orders the groups of one epoch.</summary>
     public long Floor { get; init; }
 
     public override int Size => WireSize.Of(Floor == 0 ? 1 : 2);

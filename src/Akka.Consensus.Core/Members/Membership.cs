@@ -39,7 +39,7 @@ internal sealed record Membership
     /// </summary>
     public long Lineage { get; init; }
 
-    /// <summary>The epoch of the group's fencing tokens.</summary>
+    /// <summary>Rises with each restore or recovery; 0 in a group that was bootstrapped.</summary>
     public int Epoch { get; init; }
 
     /// <summary>

@@ -29,10 +29,18 @@ internal sealed class Replica(int number, ClusterLayout layout, SingletonReport 
     {
         string program = Path.ChangeExtension(typeof(Replica).Assembly.Location, OperatingSystem.IsWindows() ? "exe" : null);
 
-        // The empty name replaces that of appsettings.json.
+        // The empty values replace those of appsettings.json.
         string[] node = layout.InDatabase
-            ? ["--Consensus:InDatabase=true", "--Consensus:Name=", "--Consensus:DataDirectory", layout.Folder]
-            : [$"--Consensus:Name={Name}", "--Consensus:DataDirectory", Path.Combine(layout.Folder, Name)];
+            ?
+            [
+                "--Consensus:InDatabase=true", "--Consensus:Name=", "--Consensus:BootstrapNodes=",
+                "--Consensus:DataDirectory", layout.Folder,
+            ]
+            :
+            [
+                $"--Consensus:Name={Name}", "--Consensus:DataDirectory", Path.Combine(layout.Folder, Name),
+                $"--Consensus:BootstrapNodes={string.Join(',', Enumerable.Range(0, ClusterLayout.Replicas).Select(n => $"shop-{n}"))}",
+            ];
         string[] arguments =
         [
             Marker, $"--Urls={layout.UrlOf(number)}", $"--Remote:Port={layout.AkkaPort + number}",

@@ -36,6 +36,9 @@ internal sealed class Group : UntypedActor
             ResetFloor = settings.IsForDevelopment
                 ? Core.Members.BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch)
                 : null,
+
+            // Development stays in epoch 0, so its tokens cannot lock a real group out of a fencing guard.
+            WallClock = settings.IsForDevelopment ? null : () => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch,
             SerialFloor = settings.IsForDevelopment ? (long)(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMicroseconds : 0,
         };
         Supervise(Role.Acceptor, NewAcceptor);

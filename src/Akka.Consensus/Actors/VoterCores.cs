@@ -32,6 +32,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     /// <summary>See <see cref="LeaderRole.ResetFloor"/>. Only the first proposer gets it.</summary>
     public long? ResetFloor { private get; set; }
 
+    /// <inheritdoc cref="LeaderRole.WallClock"/>
+    public Func<TimeSpan>? WallClock { private get; init; }
+
     /// <inheritdoc cref="CoordinatorState.SerialFloor"/>
     public long SerialFloor { private get; init; }
 
@@ -50,7 +53,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             [new SessionMonitor(), new DelayMonitor(), installer, machines],
             new HandOver(_limits), new ReadIndexQueue(_limits))
         {
-            WallClock = settings.Setup.WallClock,
+            WallClock = WallClock,
         };
         (role.ResetFloor, ResetFloor) = (ResetFloor, null);
         var roster = new Roster(self, settings.Setup.NewBootstrap(self), _limits.ElectionTimeout)

@@ -8,7 +8,7 @@ internal static class RefusalText
     public const string ResetInMemory = "restart the process that has the guard";
 
     private const string OtherGroup =
-        "a token of another group, such as a run with WithConsensusForDevelopment, or the group before it was created again";
+        "a token of another group, such as a restore drill, or a real group if this process uses WithConsensusForDevelopment";
 
     public static string ResetInTable(string table) => $"delete the resource's row from the table {table}";
 

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Fencing;
 /// the lock since this token was granted, so acquire the lock again.
 /// </summary>
 /// <remarks>
-/// If the new token is still below <see cref="Newest"/>, the guard has a token of another group, such as a run in development mode. The
+/// If the new token is still below <see cref="Newest"/>, the guard has a token of another group, such as that of a restore drill. The
 /// message says how to reset the guard.
 /// </remarks>
 public sealed class StaleTokenException : Exception

@@ -107,7 +107,8 @@ public sealed class ConsensusInspector
         if (source.Status.Members.Count == 0)
         {
             throw new ConsensusUnavailableException(
-                $"The node that responded, {source.Status.AnsweredBy}, is in no group yet. See its log for the reason, or query a member.");
+                $"The node that responded, {source.Status.AnsweredBy}, is in no group yet. See its log for the reason, or query a member. "
+                + "A first installation needs the first voters' names in akka.consensus.bootstrap-nodes.");
         }
 
         source = source with { Only = new NodeId(source.Status.AnsweredBy) };

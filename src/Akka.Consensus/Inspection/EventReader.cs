@@ -49,13 +49,13 @@ internal sealed class EventReader(IReplicatedLocks locks, string? name)
         return new PastEvents(since, events, times);
     }
 
-    /// <summary>Returns the first page with a token of an epoch, from that event on; else the last page, without its events.</summary>
-    public async Task<EventPage> EpochAsync(int epoch, CancellationToken stop)
+    /// <summary>Returns the first page with a token above a floor, from that event on; else the last page, without its events.</summary>
+    public async Task<EventPage> AboveAsync(long floor, CancellationToken stop)
     {
         var page = await NextAsync(null, stop).ConfigureAwait(false);
-        while (!page.IsComplete && page.Events.All(e => e.Token.Epoch != epoch))
+        while (!page.IsComplete && page.Events.All(e => e.Token.Number <= floor))
             page = await NextAsync(page.UpTo, stop).ConfigureAwait(false);
-        return page with { Events = [.. page.Events.SkipWhile(e => e.Token.Epoch != epoch)] };
+        return page with { Events = [.. page.Events.SkipWhile(e => e.Token.Number <= floor)] };
     }
 
     /// <summary>Returns the latest events.</summary>

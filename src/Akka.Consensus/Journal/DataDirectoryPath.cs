@@ -7,8 +7,14 @@ namespace Akka.Consensus.Journal;
 /// <summary>Reads a leading <c>~</c> in <c>akka.consensus.data-dir</c> as the home folder.</summary>
 internal static partial class DataDirectoryPath
 {
+    /// <summary>The directory of a process whose settings name none. A node with a name has no default.</summary>
+    public const string Default = "akka-consensus-data";
+
     // With a journal in PostgreSQL, the folder has only the mark.
     private static readonly string[] JournalFiles = [JournalLog.FileName, JournalFile.FileName, HighWaterMark.FileName];
+
+    /// <summary>Reads the directory from the section <c>akka.consensus</c>.</summary>
+    public static string In(Configuration.Config consensus) => Expand(consensus.GetString("data-dir") ?? Default);
 
     /// <exception cref="ConsensusConfigurationException">The path needs a home folder, and the user has none.</exception>
     public static string Expand(string path) => Expand(path, workingDirectory: ".",

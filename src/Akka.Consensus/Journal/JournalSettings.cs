@@ -43,7 +43,7 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
     {
         var settings = new JournalSettings(consensus.GetString("journal.store", File),
             consensus.GetString("journal.connection-string", ""),
-            DataDirectoryPath.Expand(consensus.GetString("data-dir", "")),
+            DataDirectoryPath.In(consensus),
             $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}")
         {
             InDatabase = consensus.GetSwitch("in-database", "akka.consensus."),

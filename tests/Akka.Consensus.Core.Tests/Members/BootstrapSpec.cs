@@ -15,11 +15,11 @@ public sealed class BootstrapSpec
     private static readonly NodeId Other = NodeName.Incarnation("pod-1", 1);
 
     [Theory]
-    [InlineData(nameof(Search.Complete), true, "", 3)]
+    [InlineData(nameof(Search.Complete), true, "", null)]
     [InlineData(nameof(Search.Complete), true, "pod-0", 3)]
-    [InlineData(nameof(Search.Incomplete), true, "", 30)]
-    [InlineData(nameof(Search.NotBegun), true, "", null)]
-    [InlineData(nameof(Search.Complete), false, "", null)]
+    [InlineData(nameof(Search.Incomplete), true, "pod-0", 30)]
+    [InlineData(nameof(Search.NotBegun), true, "pod-0", null)]
+    [InlineData(nameof(Search.Complete), false, "pod-0", null)]
     [InlineData(nameof(Search.Complete), true, "pod-1", null)]
     public void A_node_should_pledge_only_if_it_may_and_later_if_an_address_is_silent(string search, bool isAllowed, string listed,
         int? afterSeconds) => Assert.Equal(afterSeconds, SecondsUntilPledge(
@@ -33,7 +33,8 @@ public sealed class BootstrapSpec
 
     [Fact]
     public void A_node_that_has_fetched_a_part_of_a_log_should_not_pledge() => Assert.Null(SecondsUntilPledge(
-        new Bootstrap(Self, voters: 1, Second) { Search = Search.Complete }, new NewJournal(Journal, Pledge: null, HasEntries: true)));
+        new Bootstrap(Self, voters: 1, Second) { Names = ["pod-0"], Search = Search.Complete },
+        new NewJournal(Journal, Pledge: null, HasEntries: true)));
 
     [Fact]
     public void A_node_should_follow_no_group_until_its_pledge_is_void()

@@ -62,21 +62,26 @@ public sealed class SeatedGroupSpec
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_ballot_should_raise_the_tokens_before_its_first_command_only_with_seats(bool hasSeats)
+    [InlineData(false, 0, nameof(BeginEpoch))]
+    [InlineData(false, 1, nameof(BeginEpoch))]
+    [InlineData(false, 2, nameof(SessionRequest))]
+    [InlineData(true, 1, nameof(BeginEpoch))]
+    [InlineData(true, 2, nameof(RaiseTokens))]
+    public void A_ballot_should_raise_the_tokens_first_in_a_new_group_and_with_seats(bool hasSeats, long entries, string expected)
     {
         var node = new LeaderRoleOfThree(new GroupSettings { HasSeats = hasSeats });
+        node.Role.WallClock = () => LeaderRoleOfThree.Epoch;
         node.Hear(Ballot.Zero, isContent: false);
         node.Tick();
-        var promise = new Promise(node.Ballot, Ballot.Zero, LogIndex.Zero, LogIndex.Zero, Fingerprint.Empty, default);
+        var promise = new Promise(node.Ballot, Ballot.Zero, new LogIndex(entries), new LogIndex(entries), Fingerprint.Empty, default);
 
         var sent = LeaderRoleOfThree.Members.SelectMany(member => node.Receive(RoleAddress.Acceptor(member), promise)).ToList();
         sent.AddRange(node.Ask(LeaderRoleOfThree.Request(1)));
 
         var first = sent.Select(effect => effect.Message).OfType<Accept>().SelectMany(accept => accept.Entries).First();
-        var raise = new RaiseTokens(BeginEpoch.FloorAt(LeaderRoleOfThree.Epoch + node.Now));
-        Assert.Equal(hasSeats ? raise : LeaderRoleOfThree.Request(1), first);
+        var floor = BeginEpoch.FloorAt(LeaderRoleOfThree.Epoch);
+        Command[] candidates = [new BeginEpoch(1) { Floor = floor }, new RaiseTokens(floor), LeaderRoleOfThree.Request(1)];
+        Assert.Equal(candidates.Single(command => command.GetType().Name == expected), first);
     }
 
     [Fact]

@@ -81,12 +81,31 @@ public sealed class FilesSpec : IDisposable
         var json = $$"""{ "Shop": { "Name": "shop-0", "Peers": "shop:4053", "DataDirectory": "{{data}}", /* a comment */ } }""";
         await File.WriteAllTextAsync(file, json, System.Text.Encoding.UTF8);
 
-        var refused = await Tool.RunAsync(["restore", backup, "--appsettings", file]);
-        var restored = await Tool.RunAsync(["restore", backup, "--appsettings", file, "--section", "Shop"]);
+        var refused = await Tool.RunAsync(["restore", backup, "--force", "--appsettings", file]);
+        var restored = await Tool.RunAsync(["restore", backup, "--force", "--appsettings", file, "--section", "Shop"]);
 
         Assert.Contains("'Consensus' is missing", refused.Error, StringComparison.Ordinal);
         Assert.Matches("^shop-0~.* is the only voter of a new group", restored.Output + restored.Error);
         Assert.True(File.Exists(Path.Combine(data, "restored")));
+    }
+
+    [Theory]
+    [InlineData("", "--name a --data data", "nothing was changed")]
+    [InlineData("the old group is stopped", "--name a --data data", null)]
+    [InlineData("", "--name a --data data --drill", null)]
+    [InlineData("", "--name a --force", "Give --data")]
+    [InlineData("", "--config used.conf --data data --force", "Give a new --id")]
+    public async Task A_restore_should_need_a_confirmation_a_folder_and_an_unused_id(string typed, string options, string? refusal)
+    {
+        var backup = Path.Combine(Repository.Root, "tests/Akka.Consensus.Tests/testdata/released/format-4.backup");
+        var used = Actors.Restoring.BackupFile.Read(backup).Membership.Voters[0];
+        await File.WriteAllTextAsync(Path.Combine(_folder, "used.conf"), $"akka.consensus {{ node-id = \"{used}\", members = [a] }}");
+        var command = $"echo \"$1\" | \"$0\" restore \"$2\" --listen 127.0.0.1:4053 --peers 127.0.0.1 {options}";
+
+        var ended = await Tool.EndAsync(Tool.Start("sh", ["-c", command, Tool.Executable, typed, backup], _folder));
+
+        Assert.Contains(refusal ?? "only voter of a new group", ended.Output + ended.Error, StringComparison.Ordinal);
+        Assert.Equal(refusal is null, Directory.Exists(Path.Combine(_folder, "data")));
     }
 
     [Fact]
@@ -99,7 +118,7 @@ public sealed class FilesSpec : IDisposable
         var backup = Path.Combine(Repository.Root, "tests/Akka.Consensus.Tests/testdata/released/format-4.backup");
         await File.WriteAllTextAsync(Path.Combine(_folder, "cluster.conf"), "akka.consensus.allow-plaintext = on");
 
-        var restored = await Tool.RunAsync(["restore", backup, "--name", "locks-0", .. options], _folder);
+        var restored = await Tool.RunAsync(["restore", backup, "--force", "--name", "locks-0", .. options], _folder);
 
         Assert.True(File.Exists(Path.Combine(_folder, "data", "restored")), $"{restored}");
         Assert.Matches("Start the node: .* --config .*cluster.conf --peers consensus.example.org --listen 0.0.0.0 --advertise locks-0",
@@ -119,7 +138,7 @@ public sealed class FilesSpec : IDisposable
         await WriteAsync("Staging.json", """ "DataDirectory": "Staging" """);
         await WriteAsync("Empty.json", """ "Name": "shop-0" """);
         var backup = Path.Combine(Repository.Root, "tests/Akka.Consensus.Tests/testdata/released/format-4.backup");
-        string[] command = [Tool.Executable, "restore", backup, .. Words($"--appsettings appsettings.json {flags}")];
+        string[] command = [Tool.Executable, "restore", backup, .. Words($"--force --appsettings appsettings.json {flags}")];
 
         var restored = await Tool.EndAsync(
             Tool.Start("env", [.. Words($"DOTNET_ENVIRONMENT= ASPNETCORE_ENVIRONMENT= {variables}"), .. command], _folder));
@@ -222,7 +241,7 @@ public sealed class FilesSpec : IDisposable
         Assert.DoesNotContain("already runs", refused.Error, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A node should create an owner-only folder, and warn if others can read its folder or a password file")]
+    [Fact(DisplayName = "A node should make its folder owner-only, and warn if others can read a password file")]
     public async Task A_node_should_warn_of_what_is_open_to_others()
     {
         var (made, open) = (Path.Combine(_folder, "made"), Path.Combine(_folder, "open"));
@@ -246,10 +265,35 @@ public sealed class FilesSpec : IDisposable
         await other.KillAsync();
         await other.EndAsync();
 
-        Assert.Equal(OwnerFolder, File.GetUnixFileMode(made));
+        Assert.Equal((OwnerFolder, OwnerFolder), (File.GetUnixFileMode(made), File.GetUnixFileMode(open)));
         var warnings = other.Lines.Where(l => l.StartsWith("akka-consensus: ", StringComparison.Ordinal));
-        Assert.Equal([$"chmod 700 '{open}'.", $"chmod 600 '{secret}'."],
-            warnings.Select(w => w[w.IndexOf("chmod", StringComparison.Ordinal)..]));
+        Assert.Equal([$"chmod 600 '{secret}'."], warnings.Select(w => w[w.IndexOf("chmod", StringComparison.Ordinal)..]));
+    }
+
+    [Fact]
+    public void A_folder_that_all_users_share_should_keep_its_mode()
+    {
+        const UnixFileMode Shared = ForAllToRead | UnixFileMode.OtherWrite | UnixFileMode.StickyBit;
+        File.SetUnixFileMode(_folder, Shared);
+
+        Permissions.Check(_folder, []);
+
+        Assert.Equal(Shared, File.GetUnixFileMode(_folder));
+    }
+
+    [Theory]
+    [InlineData(UnixFileMode.GroupWrite)]
+    [InlineData(UnixFileMode.OtherWrite)]
+    public async Task A_node_should_refuse_a_configuration_in_its_folder_that_others_can_change(UnixFileMode access)
+    {
+        var file = Path.Combine(_folder, NodeSettings.ConfigFileName);
+        File.Move(ConfigWithFreePort(), file);
+        File.SetUnixFileMode(file, OwnerFile | access);
+
+        var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", _folder]);
+
+        Assert.Equal(ExitCodes.Usage, refused.ExitCode);
+        Assert.Contains($"chmod 600 '{file}'", refused.Error, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

@@ -43,9 +43,9 @@ public sealed class DisasterSpec
         await old.RefuseAsync("backup new.conf", "is not a backup", ExitCodes.Usage);
         await old.RefuseAsync("restore cut --id new --data new --config new.conf", "checksum");
         await old.RefuseAsync("restore good --id node-1 --data new --config new.conf", "new --id");
-        Assert.StartsWith("""{"id":"new","epoch":1,""", await old.DoAsync("restore good --id new --data new --config new.conf --json"),
-            StringComparison.Ordinal);
-        await old.RefuseAsync("restore good --id new --data new --config new.conf", "contains a journal");
+        Assert.StartsWith("""{"id":"new","epoch":1,""",
+            await old.DoAsync("restore good --force --id new --data new --config new.conf --json"), StringComparison.Ordinal);
+        await old.RefuseAsync("restore good --force --id new --data new --config new.conf", "contains a journal");
 
         await using var node = LoggedProcess.Start(Tool.Executable, "node", "--id", "new", "--join", "--data", In("new"),
             "--config", In("new.conf"));

@@ -71,7 +71,7 @@ public sealed class WhoIsWhoSpec
         async Task<long> RestoreAndGrantAsync(string id, int grants, Func<Task> then)
         {
             var config = Path.Combine(cluster.FolderOf("node-1"), NodeSettings.ConfigFileName);
-            await cluster.DoAsync($"restore monday --id {id} --data {id} --config {config}");
+            await cluster.DoAsync($"restore monday --force --id {id} --data {id} --config {config}");
             await using var node = LoggedProcess.Start(Tool.Executable, "node", "--id", id, "--join", "--data", cluster.FolderOf(id),
                 "--config", config);
             var token = "";
@@ -133,7 +133,8 @@ public sealed class WhoIsWhoSpec
         }
 
         LoggedProcess Start(int pod) => LoggedProcess.Start(Tool.Executable, "node", "--name", $"pod-{pod}", "--peers", peers, "--config",
-            config, "--listen", $"127.0.0.1:{port + pod}", "--http", $"{port + 3 + pod}", "--data", Path.Combine(folder, $"pod-{pod}"));
+            config, "--listen", $"127.0.0.1:{port + pod}", "--http", $"{port + 3 + pod}", "--data", Path.Combine(folder, $"pod-{pod}"),
+            "--bootstrap-nodes", "pod-0,pod-1,pod-2");
 
         async Task UntilReadyAsync(int pod)
         {

@@ -185,7 +185,8 @@ internal sealed partial class Replicas : IAsyncDisposable
 
     private void Start(int replica) => _processes[replica] = Start((_ports[replica].Http, _ports[replica].Own),
         "--Remote:PublicHostName=127.0.0.1", $"--Remote:PublicPort={_ports[replica].Public}", $"--Consensus:Name=shop-{replica}",
-        $"--Consensus:DataDirectory={Path.Combine(_folder, $"shop-{replica}")}");
+        $"--Consensus:DataDirectory={Path.Combine(_folder, $"shop-{replica}")}",
+        $"--Consensus:BootstrapNodes={string.Join(',', Enumerable.Range(0, Count).Select(index => $"shop-{index}"))}");
 
     private LoggedProcess Start((int Http, int Own) ports, params string[] own)
     {

@@ -98,7 +98,7 @@ internal static class OracleRules
         ["R4"] = "only a majority of one configuration's voters chooses an entry",
         ["R5"] = "an id that has left never comes back",
         ["R6"] = "a register keeps its value in every later configuration",
-        ["R7"] = "a restored or recovered group has higher tokens, and takes no message of the old one",
+        ["R7"] = "a new group has higher tokens, and a restored or recovered one takes no message of the old one",
         ["R8"] = "an operator is told that a change is done only when each of its new voters has voted",
         ["R9"] = "a client takes no answer from another group than the one that it has met",
         ["R10"] = "a group begins only when `voters` nodes that may bootstrap have stored its first entry; none of them has met a "

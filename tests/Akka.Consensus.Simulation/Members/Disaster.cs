@@ -14,10 +14,11 @@ namespace Akka.Consensus.Simulation.Members;
 /// </summary>
 internal sealed class Disaster(MembersCluster cluster, Observations seen)
 {
-    private readonly NewEpoch _epoch = new(Epoch: 1, Group: 1) { Floor = 1_000_000 };
     private readonly Node _source = cluster.NodeOf(cluster.World.Random.Pick(cluster.Membership.Voters));
 
     private World World => cluster.World;
+
+    private NewEpoch Epoch => new(Epoch: 1, Group: 1) { Floor = BeginEpoch.FloorAt(cluster.Cores.WallClock(World)) };
 
     /// <summary>Ends the group as the plan says.</summary>
     /// <param name="newNode">Provides the stopped, empty node on which a backup is restored.</param>
@@ -28,7 +29,7 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
     public void Drill(Node trial)
     {
         var snapshot = cluster.RoleOf(trial, Role.Learner).Snapshots.Durable = TakeBackup();
-        cluster.RoleOf(trial, Role.Acceptor).Disk.Begin(_epoch.Restore(trial.Id, incarnation: 1, snapshot, cluster.Membership));
+        cluster.RoleOf(trial, Role.Acceptor).Disk.Begin(Epoch.Restore(trial.Id, incarnation: 1, snapshot, cluster.Membership));
         cluster.Log.Ignore([trial]);
         trial.Start();
     }
@@ -51,7 +52,7 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
             deployment.Tainted.Add(node);
         cluster.RoleOf(node, Role.Learner).Snapshots.Durable = snapshot;
         World.Probes.Hit(MembersProbe.BackupWasRestored);
-        return Replace(node, _epoch.Restore(node.Id, incarnation: 1, snapshot, cluster.Membership),
+        return Replace(node, Epoch.Restore(node.Id, incarnation: 1, snapshot, cluster.Membership),
             [.. decided.Select(name => new SinglePaxos.Proposal(new(name), seen.Registers[name]))]);
     }
 
@@ -62,7 +63,7 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
         foreach (var stored in cluster.RoleOf(_source, Role.Acceptor).Disk.Durable)
             log.Recover(stored);
         World.Probes.Hit(MembersProbe.SurvivorWasRecovered);
-        return Replace(_source, _epoch.Recover(log, cluster.RoleOf(_source, Role.Learner).Snapshots.Durable)!,
+        return Replace(_source, Epoch.Recover(log, cluster.RoleOf(_source, Role.Learner).Snapshots.Durable)!,
             [.. cluster.RoleOf(_source, Role.RegisterLearner).Disk.Durable.Cast<SinglePaxos.Learned>().SelectMany(l => l.Values)]);
     }
 
@@ -72,7 +73,7 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
         foreach (var client in World.Clients)
             client.Crash();
         log = log with { Entries = [.. log.Entries.Select(cluster.Cores.Restored)] };
-        cluster.RoleOf(first, Role.RegisterAcceptor).Disk.Begin([.. _epoch.CarryOverRegisters(registers)]);
+        cluster.RoleOf(first, Role.RegisterAcceptor).Disk.Begin([.. Epoch.CarryOverRegisters(registers)]);
         cluster.RoleOf(first, Role.Acceptor).Disk.Begin(log);
         cluster.Log.Restart(log, cluster.Nodes.FindAll(n => n != first));
         cluster.Nodes.RemoveAll(n => n != first);

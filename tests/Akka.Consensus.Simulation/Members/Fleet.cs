@@ -21,7 +21,7 @@ internal sealed class Fleet : Observer
     {
         _cluster = cluster;
         cluster.Group.Observers.AddRange([this]);
-        Pods = new Pods(cluster, voters, listsBootstrapNodes: true)
+        Pods = new Pods(cluster, voters)
         {
             Created = (pod, index) =>
             {

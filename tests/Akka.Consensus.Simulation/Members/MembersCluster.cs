@@ -58,6 +58,9 @@ internal sealed class MembersCluster : Observer
     /// <summary>Finds the node in whose process the clients run. While there is none, they try random nodes.</summary>
     public Func<NodeId?>? Gateway { get; set; }
 
+    /// <summary>Without them, tokens begin at 1, as in a group that an earlier release has created.</summary>
+    public bool HasWallClocks { get; set; }
+
     public Node? Leader => Nodes.Find(n => RoleOf(n, Role.Proposer).Core is AdministeredLeader { Leader.IsServing: true });
 
     public Node NodeOf(NodeId id) => Group.Role(RoleAddress.Acceptor(id)).Node;
@@ -137,6 +140,8 @@ internal sealed class MembersCluster : Observer
         {
             var leader = Cores.NewLeaderRole(id, quorum, settings, Cores.NewProposer(id, quorum, settings),
                 [new StateMachineInstaller(Deployment?.RegisteredOn(node) ?? []), Cores.NewSupervisor(id, settings)]);
+            if (HasWallClocks)
+                leader.WallClock = () => Cores.WallClock(World);
             if (!Templates.TryGetValue(node, out var template))
                 return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
             var roster = new Roster(id, Cores.NewBootstrap(id, template, settings.ElectionTimeout), settings.ElectionTimeout)

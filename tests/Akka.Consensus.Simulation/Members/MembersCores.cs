@@ -20,6 +20,10 @@ internal class MembersCores : LogCores
     public virtual Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
         new(self, template.Voters, timeout) { Names = template.BootstrapNodes };
 
+    /// <summary>The Unix time.</summary>
+    public virtual TimeSpan WallClock(Kit.World world) =>
+        TimeSpan.FromSeconds(1_800_000_000) + TimeSpan.FromMicroseconds(world.Schedule.Now);
+
     public virtual Autopilot NewAutopilot(Roster roster, GroupSettings settings) => new(roster, settings);
 
     public virtual RunningClock NewClock(GroupSettings settings) => new(settings.ElectionTimeout);

@@ -48,6 +48,8 @@ internal sealed class MembersSubject : Subject
         Named("client changes to a foreign group", new OnlyEpochsCompared(), "R9"),
         Named("group bootstrapped beside a member", new WrongBootstrap(WrongBootstrap.Flaw.MembersIgnored), "R10"),
         Named("group bootstrapped by nodes that may not", new WrongBootstrap(WrongBootstrap.Flaw.ListIgnored), "R10"),
+        Named("group bootstrapped without a list", new WrongBootstrap(WrongBootstrap.Flaw.EmptyListAllowsAll), "R10"),
+        Named("tokens of a new group ignore the clock", new StoppedWallClock(), "R7"),
         Named("group begun before all have pledged", new WrongBootstrap(WrongBootstrap.Flaw.CompleteAlone), "R10"),
         Named("pledge given up for any higher one", new WrongBootstrap(WrongBootstrap.Flaw.VoidForAnyHigherPledge), "R10"),
         Named("void pledge kept", new WrongBootstrap(WrongBootstrap.Flaw.NeverVoid), Liveness.Rule(TemplateRun.Settles)),

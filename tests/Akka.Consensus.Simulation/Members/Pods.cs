@@ -18,24 +18,28 @@ internal sealed record Template(int Voters, ImmutableArray<string> BootstrapNode
 
     /// <summary>With seats, whether this node is the one that bootstraps the group.</summary>
     public bool IsFounder { get; init; }
+
+    public static ImmutableArray<string> FirstNames(int count) => [.. Enumerable.Range(0, count).Select(index => $"pod-{index}")];
 }
 
 /// <summary>Runs nodes with names as a StatefulSet does. A pod that loses its volume, or is removed, comes back with a new id.</summary>
 internal sealed class Pods
 {
     private readonly MembersCluster _cluster;
-    private readonly bool _listsBootstrapNodes;
     private readonly List<Node> _pods = [];
     private readonly HashSet<Node> _removed = [];
 
-    public Pods(MembersCluster cluster, int voters, bool listsBootstrapNodes)
+    public Pods(MembersCluster cluster, int voters)
     {
-        (_cluster, Voters, _listsBootstrapNodes) = (cluster, voters, listsBootstrapNodes);
+        (_cluster, Voters) = (cluster, voters);
         cluster.AcceptorStepped += RejoinIfRemoved;
     }
 
     /// <summary>The number of voters in the template.</summary>
     public int Voters { get; set; }
+
+    /// <summary>How many pods the template lists as bootstrap nodes; null for as many as it has voters.</summary>
+    public int? Listed { get; set; }
 
     /// <summary>The present incarnation of each pod.</summary>
     public IReadOnlyList<Node> All => _pods;
@@ -75,8 +79,7 @@ internal sealed class Pods
         pod.Start();
     }
 
-    private Template TemplateOf(int voters) =>
-        new(voters, _listsBootstrapNodes ? [.. Enumerable.Range(0, voters).Select(index => $"pod-{index}")] : []);
+    private Template TemplateOf(int voters) => new(voters, Template.FirstNames(Listed ?? voters));
 
     private Node NewIncarnation(int index)
     {

@@ -56,7 +56,7 @@ internal sealed class TemplateChecker(MembersCluster cluster) : Observer
         if (!_proposed.TryAdd(first.Group, first) || hasKnownNames)
             return;
         var (voters, listed) = cluster.Templates[from.Node];
-        if (first.Voters.Length != voters || (!listed.IsEmpty && !first.Voters.All(id => listed.Contains(NodeName.Of(id)))))
+        if (first.Voters.Length != voters || !first.Voters.All(id => listed.Contains(NodeName.Of(id))))
             World.Violate("R10", $"{from.Node.Name} proposes {first}, and is configured for {voters} of [{string.Join(", ", listed)}]");
     }
 

@@ -4,6 +4,7 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Members;
 
@@ -25,13 +26,18 @@ internal sealed class WrongBootstrap(WrongBootstrap.Flaw flaw) : MembersCores
     {
         MembersIgnored,
         ListIgnored,
+        EmptyListAllowsAll,
         CompleteAlone,
         VoidForAnyHigherPledge,
         NeverVoid,
     }
 
-    public override Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
-        new Wrong(self, template.Voters, timeout, flaw) { Names = flaw == Flaw.ListIgnored ? [] : template.BootstrapNodes };
+    public override Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout)
+    {
+        var allowsAll = flaw == Flaw.ListIgnored || (flaw == Flaw.EmptyListAllowsAll && template.BootstrapNodes.IsEmpty);
+        var names = allowsAll ? Template.FirstNames(Membership.MaxMembers) : template.BootstrapNodes;
+        return new Wrong(self, template.Voters, timeout, flaw) { Names = names };
+    }
 
     private sealed class Wrong(NodeId self, int voters, TimeSpan timeout, Flaw flaw) : Bootstrap(self, voters, timeout)
     {
@@ -47,6 +53,12 @@ internal sealed class WrongBootstrap(WrongBootstrap.Flaw flaw) : MembersCores
             _ => base.IsVoid(pledge, heard),
         };
     }
+}
+
+/// <summary>A new group's tokens do not depend on the time.</summary>
+internal sealed class StoppedWallClock : MembersCores
+{
+    public override TimeSpan WallClock(World world) => TimeSpan.Zero;
 }
 
 /// <summary>A newcomer that was removed is not told so.</summary>

@@ -30,8 +30,8 @@ internal sealed class TemplateRun
     public TemplateRun(RunRequest request, MembersPlan plan, MembersCores cores)
     {
         _world = request.NewWorld(plan.Faults, MaxNodes);
-        _cluster = new MembersCluster(_world, plan.WithNames(), cores);
-        _pods = new Pods(_cluster, voters: Random.Pick([3, 3, 5]), listsBootstrapNodes: Random.Percent(50));
+        _cluster = new MembersCluster(_world, plan.WithNames(), cores) { HasWallClocks = true };
+        _pods = new Pods(_cluster, voters: Random.Pick([3, 3, 5])) { Listed = Random.Percent(50) ? null : MaxNodes };
         _checker = new TemplateChecker(_cluster);
         _faults = new TemplateFaults(_cluster, _pods);
         _cluster.Group.Observers.AddRange([_checker, _faults]);
@@ -161,6 +161,7 @@ internal sealed class TemplateRun
     private void AddHost()
     {
         var host = _pods.Add();
+        _cluster.Templates[host] = _cluster.Templates[host] with { BootstrapNodes = [] }; // a node that is added needs no list
         host.Start();
         Demand(RollsOut, () =>
         {
@@ -184,11 +185,31 @@ internal sealed class TemplateRun
 
         // A node that gets its last greeting after the restart has met a member, and rightly bootstraps nothing.
         _world.Pass(Second);
-        foreach (var pod in _pods.All)
-            _pods.Restart(pod, _pods.Voters);
+        var listed = _pods.Listed;
+        RestartAll(listed: 0);
+        _world.Pass(5 * Second);
+        RestartAll(listed);
         Demand("nodes that have met no member bootstrap a group", () => HasTwoGroups);
         _world.Probes.Hit(MembersProbe.ClientsMetAnotherGroup);
         _world.Pass(3 * Second);
+        UseNewGroup();
+    }
+
+    private void RestartAll(int? listed)
+    {
+        _pods.Listed = listed;
+        foreach (var pod in _pods.All)
+            _pods.Restart(pod, _pods.Voters);
+    }
+
+    /// <summary>A client that has never met the lost group writes to a resource that has seen its tokens.</summary>
+    private void UseNewGroup()
+    {
+        var resource = new Observations { Token = _seen.Token, IsOfLostGroup = true };
+        _cluster.Log.Abandon(_cluster.Nodes);
+        _cluster.Gateway = () => Random.Pick(_pods.All).Id;
+        _cluster.AddClient(node => new LockUser(_cluster, node, resource)).Start();
+        Demand(MembersRun.Serves, () => resource.Holder is not null);
     }
 
     private void DemandSettled()

@@ -18,6 +18,9 @@ internal sealed class Observations
 
     public FencingToken Token { get; set; }
 
+    /// <summary>Whether the first <see cref="Token"/> is from a group whose disks were all lost.</summary>
+    public bool IsOfLostGroup { get; init; }
+
     public int Commits { get; set; }
 
     public void Decide(World world, TransactionId id, Decision decision)
@@ -87,7 +90,8 @@ internal sealed class LockUser(MembersCluster cluster, Node node, Observations s
                 if (seen.Holder is { Holds: true } other)
                     World.Violate("L1", $"{Id} gets the lock that {other.Id} holds");
                 if (token <= seen.Token)
-                    World.Violate(Cluster.Membership.Epoch > 0 ? "R7" : "L2", $"{Id} gets token {token} after {seen.Token}");
+                    World.Violate(Cluster.Membership.Epoch > 0 || seen.IsOfLostGroup ? "R7" : "L2",
+                        $"{Id} gets token {token} after {seen.Token}");
                 (_holds, seen.Holder, seen.Token) = (true, this, token);
                 break;
             case NotAcquired failed when failed.Operation == _operation:

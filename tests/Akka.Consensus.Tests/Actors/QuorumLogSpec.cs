@@ -208,15 +208,17 @@ public sealed class QuorumLogSpec
         Assert.Single(_log.All, line => line.Contains("recover --help", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void A_node_that_waits_beside_a_former_group_should_warn_once()
+    [Theory]
+    [InlineData(Bootstrap.RemembersGroup, "restore a backup")]
+    [InlineData(Bootstrap.LacksNames, "BootstrapNodes")]
+    public void A_node_that_may_not_bootstrap_should_warn_once(string reason, string remedy)
     {
         var quorum = Run("name = a");
 
         for (var second = 0; second < 200; second++)
-            quorum.WatchWait(TimeSpan.FromSeconds(second), Bootstrap.RemembersGroup);
+            quorum.WatchWait(TimeSpan.FromSeconds(second), reason);
 
-        _log.ShouldBe("in no group yet", "waited 30 s for its group.*restore a backup");
+        _log.ShouldBe("in no group yet", $"waited 30 s for its group.*{remedy}");
     }
 
     [Fact]
@@ -245,8 +247,8 @@ public sealed class QuorumLogSpec
     private QuorumLog Run(string settings, params (int Seconds, string Down, string? Leader)[] phases)
     {
         var quorum = new QuorumLog(ConsensusSettings.Create(ConfigurationFactory
-            .ParseString($"akka.consensus {{ node-id = a \n {settings} }}").WithFallback(Consensus.DefaultConfig())), _log,
-            _ => Task.FromResult(_isBeingRemoved));
+            .ParseString($"akka.consensus {{ node-id = a, data-dir = unused \n {settings} }}").WithFallback(Consensus.DefaultConfig())),
+            _log, _ => Task.FromResult(_isBeingRemoved));
         foreach (var view in phases.SelectMany(phase => Enumerable.Repeat(View(phase.Down, phase.Leader), phase.Seconds)))
             quorum.Watch(_now += TimeSpan.FromSeconds(1), view);
         return quorum;

@@ -51,7 +51,13 @@ public abstract class ClusteredHosts : TestBed
     protected static string Seed(string address) => $"akka.cluster.seed-nodes = [\"{address}\"]";
 
     /// <summary>Options without peers. The data directory follows from the name.</summary>
-    protected ConsensusOptions NodeNamed(string name) => new() { Name = name, Voters = Voters, DataDirectory = $"{Folder}/{name}" };
+    protected ConsensusOptions NodeNamed(string name) => new()
+    {
+        Name = name,
+        Voters = Voters,
+        BootstrapNodes = [.. Enumerable.Range(0, Voters).Select(index => $"shop-{index}")],
+        DataDirectory = $"{Folder}/{name}",
+    };
 
     protected async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder>? configure = null, string hocon = "", string role = "any",
         ConsensusOptions? options = null)

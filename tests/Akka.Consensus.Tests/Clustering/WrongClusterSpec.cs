@@ -47,7 +47,7 @@ public sealed class WrongClusterSpec : ClusteredHosts
 
         await UntilUpAsync(original, client);
         await using var held = await ReplicatedLocks.Get(client.System()).Get("a").AcquireAsync(Patience);
-        Assert.Equal(0, held.Token.Epoch);
+        Assert.Equal(0, ClientTransports.Get(client.System()).Transport.Epoch);
     }
 
     [Fact]

@@ -99,7 +99,7 @@ public sealed class AdviceSpec : TestBed
     public async Task The_status_should_name_the_voters_that_may_bootstrap_and_stay_healthy()
     {
         foreach (var name in (string[])["a", "b"])
-            await StartAsync(new ConsensusOptions { Name = name, Voters = 2, DataDirectory = $"{Folder}/{name}" });
+            await StartAsync(new() { Name = name, Voters = 2, BootstrapNodes = ["a", "b"], DataDirectory = $"{Folder}/{name}" });
         await UntilAsync(() => Hosts.All(host => Consensus.Get(host.System()).Peers.Identity.Membership.IsKnown));
         await Voting.EachVoterVotesAsync(Hosts[0].System());
         var locks = ReplicatedLocks.Get((await StartAsync(new ConsensusOptions())).System());
@@ -112,11 +112,12 @@ public sealed class AdviceSpec : TestBed
     [Theory]
     [InlineData("name = a, bootstrap-nodes = [a, b, c]", true)]
     [InlineData("name = d, bootstrap-nodes = [a, b, c]", false)]
-    [InlineData("name = a, join = on", false)]
+    [InlineData("name = a", false)]
+    [InlineData("name = a, bootstrap-nodes = [a, b, c], join = on", false)]
     [InlineData("node-id = a, members = [a]", false)]
     public void A_node_should_report_whether_its_settings_allow_a_bootstrap(string settings, bool isAllowed)
     {
-        var config = Configuration.ConfigurationFactory.ParseString($"akka.consensus {{ {settings} }}");
+        var config = Configuration.ConfigurationFactory.ParseString($"akka.consensus {{ data-dir = unused, {settings} }}");
 
         Assert.Equal(isAllowed, ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig())).Limits.MayBootstrap);
     }

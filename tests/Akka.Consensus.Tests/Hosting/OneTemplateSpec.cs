@@ -109,6 +109,7 @@ public sealed class OneTemplateSpec : IAsyncLifetime, IDisposable
         .WithConsensus(options =>
         {
             options.Name = $"pod-{pod}";
+            options.BootstrapNodes = ["pod-0", "pod-1", "pod-2"];
             options.DataDirectory = Path.Combine(_folder, options.Name);
             options.SessionTimeToLive = TimeSpan.FromMinutes(5);
         }));

@@ -104,7 +104,7 @@ public sealed class OtherGroupSpec : TestBed
     }
 
     [Fact]
-    public async Task A_group_with_more_nodes_than_voters_should_warn_unless_its_bootstrap_nodes_are_named()
+    public async Task A_group_with_more_bootstrap_nodes_than_voters_should_warn()
     {
         const string Advice = "(--bootstrap-nodes) to pod-0,pod-1,pod-2";
         Assert.DoesNotContain(_hosts[0].Problems(), warning => warning.Contains(Advice, StringComparison.Ordinal));
@@ -153,7 +153,7 @@ public sealed class OtherGroupSpec : TestBed
         akka.WithConsensus(options =>
         {
             options.Name = name;
-            options.BootstrapNodes = bootstrapNodes;
+            options.BootstrapNodes = bootstrapNodes ?? ["pod-0", "pod-1", "pod-2", "pod-3"];
             options.Peers = [.. Enumerable.Range(FirstPort, Voters).Select(port => $"127.0.0.1:{port}")];
             options.DataDirectory = Path.Combine(Folder, folder);
             options.GroupKey = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";

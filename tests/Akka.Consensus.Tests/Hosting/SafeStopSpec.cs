@@ -50,6 +50,11 @@ public sealed class SafeStopSpec : TestBed
     private static Task<string> WarnsAsync(IHost host, string text) => new RecordedLog(host.System()).FirstAsync<Warning>(text);
 
     private Task<IHost> StartAsync(int pod, TimeSpan timeout) => StartMemberAsync(akka => akka
-        .WithConsensus(new ConsensusOptions { Name = $"pod-{pod}", DataDirectory = Path.Combine(Folder, $"pod-{pod}") })
+        .WithConsensus(new ConsensusOptions
+        {
+            Name = $"pod-{pod}",
+            BootstrapNodes = ["pod-0", "pod-1", "pod-2"],
+            DataDirectory = Path.Combine(Folder, $"pod-{pod}"),
+        })
         .WithConsensusClustering(), place: pod, before: services => services.AddConsensusSafeStop(timeout));
 }

@@ -62,7 +62,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     {
         if (_wait.IsDue(now, reason, ShortWait))
             log.Info("This node is in no group yet. {0}", reason);
-        if (_remembered.IsDue(now, reason == Bootstrap.RemembersGroup, LongWait))
+        if (_remembered.IsDue(now, reason is Bootstrap.RemembersGroup or Bootstrap.LacksNames, LongWait))
             log.Warning("This node has waited {0:0} s for its group. {1}", LongWait.TotalSeconds, reason);
         if (_notAdded.IsDue(now, Bootstrap.IsForExistingGroup(reason) || _notAdded.IsReported, LongWait))
             log.Warning("This node has waited {0:0} s to be added to the group. {1}", LongWait.TotalSeconds, Remedies.NotAdded);

@@ -38,6 +38,9 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <summary>Uses the journal of an ActorSystem whose roles have not started. Do not dispose this instance.</summary>
     public OfflineNode(ActorSystem system, ConsensusSettings settings) => (_system, _settings) = (system, settings);
 
+    /// <inheritdoc cref="NewEpoch.MinTokenEpoch"/>
+    public int MinTokenEpoch { private get; init; }
+
     /// <summary>Reads the journal.</summary>
     /// <exception cref="JournalException">It is in use, or damaged.</exception>
     public async Task<Survivor> ReadAsync()
@@ -92,6 +95,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     private NewEpoch Begin(int epoch) => new(epoch, Random.Shared.NextInt64())
     {
         Floor = BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch),
+        MinTokenEpoch = MinTokenEpoch,
         Level = _settings.Limits.Format,
     };
 

@@ -28,8 +28,6 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
 
     public override Remedies Remedies => new SeatRemedies();
 
-    public override Func<TimeSpan> WallClock => () => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch;
-
     /// <summary>The table is shared with the application, whose live queries take a deleted new row for an uncommitted one.</summary>
     public override TimeSpan? DeleteDelay => Settings.Seats.DeleteDelay;
 

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Journal;
 
 namespace Akka.Consensus.Actors.Setups;
 
@@ -12,12 +13,19 @@ internal sealed class NamedSetup(Config config) : NodeSetup(config)
 {
     public override bool ManagesMembers => true;
 
-    public override Config Identify(ActorSystemSetup setup) => NodeRoles.Of(Config, joins: true);
+    public override Config Identify(ActorSystemSetup setup)
+    {
+        RequireDataDirectory();
+        return NodeRoles.Of(Config, joins: true);
+    }
 
     public override GroupSettings Complete(GroupSettings limits) => limits with { MayBootstrap = MayBootstrap(Settings.Name) };
 
-    public override void Check() =>
+    public override void Check()
+    {
+        RequireDataDirectory();
         SettingChecks.CheckManagedMembers(Settings, "akka.consensus.name", "Use the strategy paxos, or configure node-id and members.");
+    }
 
     public override void CheckVoter()
     {
@@ -31,7 +39,7 @@ internal sealed class NamedSetup(Config config) : NodeSetup(config)
 
     public override void StartWithoutRole(ActorSystem system) => CheckVoter();
 
-    /// <summary>With more nodes than voters, some of them can bootstrap a group while the members with the data are unreachable.</summary>
+    /// <summary>With more names than voters, some of them can bootstrap a group while the members with the data are unreachable.</summary>
     public override string? FindBootstrapRisk(Membership membership)
     {
         var allowed = membership.Members.Select(m => NodeName.Of(m.Id)).Distinct().Where(MayBootstrap).ToList();
@@ -45,5 +53,15 @@ internal sealed class NamedSetup(Config config) : NodeSetup(config)
 
     public override int WantedVoters(int present) => Math.Clamp(present, Settings.Voters, Settings.MaxVoters);
 
-    private bool MayBootstrap(string name) => !Settings.Join && (Settings.BootstrapNodes.IsEmpty || Settings.BootstrapNodes.Contains(name));
+    private bool MayBootstrap(string name) => !Settings.Join && Settings.BootstrapNodes.Contains(name);
+
+    /// <summary>In a container, the working directory is usually lost with each restart, and the node would not notice.</summary>
+    private void RequireDataDirectory()
+    {
+        if (Config.GetString("akka.consensus.data-dir") is not null)
+            return;
+        throw new ConsensusConfigurationException("A node with a name needs a data directory on a durable disk. Set "
+            + "akka.consensus.data-dir (DataDirectory). If this node has run without that setting, its journal is in "
+            + $"'{Path.GetFullPath(DataDirectoryPath.Default)}'. Set that path, or move the directory while the node is stopped.");
+    }
 }

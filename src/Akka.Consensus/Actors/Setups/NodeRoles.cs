@@ -15,7 +15,7 @@ internal static class NodeRoles
     public static Config Of(Config system, bool joins)
     {
         var own = system.GetConfig("akka.consensus");
-        var (id, folder) = (new NodeId(own.GetString("node-id", "")), DataDirectoryPath.Expand(own.GetString("data-dir", "")));
+        var (id, folder) = (new NodeId(own.GetString("node-id", "")), DataDirectoryPath.In(own));
         if (id.Value.Length == 0)
             id = NodeIdentity.Resolve(own.GetString("name"), folder);
         List<string> needed = [own.GetString("role", ""), ConsensusSettings.RoleOf(id)];

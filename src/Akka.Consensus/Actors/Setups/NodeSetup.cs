@@ -33,9 +33,6 @@ internal abstract class NodeSetup(Config config)
 
     public virtual Remedies Remedies => new(ManagesMembers);
 
-    /// <summary>See <see cref="Core.Leader.LeaderRole.WallClock"/>.</summary>
-    public virtual Func<TimeSpan>? WallClock => null;
-
     /// <summary>How long the rows stay that a checkpoint has replaced; null to delete them immediately.</summary>
     public virtual TimeSpan? DeleteDelay => null;
 

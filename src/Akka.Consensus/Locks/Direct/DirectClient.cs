@@ -52,6 +52,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
         })
         {
             Epoch = () => _nodes.Epoch,
+            RestoredAt = () => _nodes.Stamp?.RestoredAt ?? 0,
         };
     }
 

@@ -63,6 +63,7 @@ internal sealed class SessionClient
         }, new SessionLog(system.ConsensusLog("session"), settings.Runtime))
         {
             Epoch = () => transport.Epoch,
+            RestoredAt = () => transport.Stamp?.RestoredAt ?? 0,
             Callers = CallerSource.Of(system),
         };
     }
@@ -75,6 +76,9 @@ internal sealed class SessionClient
 
     /// <inheritdoc cref="IClientTransport.Epoch"/>
     public required Func<int> Epoch { get; init; }
+
+    /// <inheritdoc cref="Core.Members.Membership.RestoredAt"/>
+    public Func<long> RestoredAt { get; init; } = () => 0;
 
     public CallerSource Callers { get; init; } = new(node: null);
 
