@@ -57,7 +57,7 @@ public sealed class ConsensusOptions
 
     /// <summary>
     /// With <see cref="Name"/>: the names of the nodes that may bootstrap a new group. Set it to the first <see cref="Voters"/> names.
-    /// Otherwise any empty nodes may bootstrap a group, also while the members of an existing group are unreachable.
+    /// A node that is not listed can only be added to a running group.
     /// </summary>
     public IReadOnlyList<string>? BootstrapNodes { get; set; }
 
@@ -74,7 +74,10 @@ public sealed class ConsensusOptions
     /// </summary>
     public bool? Join { get; set; }
 
-    /// <summary>The directory of this voter's journal, on a local disk. Voters must not share it. <c>~</c> is the home directory.</summary>
+    /// <summary>
+    /// The directory of this voter's journal, on a local disk. Required with <see cref="Name"/>. Voters must not share it. <c>~</c> is the
+    /// home directory.
+    /// </summary>
     public string? DataDirectory { get; set; }
 
     /// <summary>

@@ -52,6 +52,8 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         {
             if (consensus.JournalProblem is { } problem)
                 return Result(context.Registration.FailureStatus, $"No quorum of the voters responded. {problem}", tolerated: null);
+            if (!consensus.Peers.Identity.Membership.IsKnown && consensus.Peers.StandByFor is null && consensus.View.Waits is { } reason)
+                return Result(context.Registration.FailureStatus, $"This node is in no group yet. {reason}", tolerated: null);
 
             // A timeout alone does not tell which side was slow.
             return Result(context.Registration.FailureStatus, consensus.View.LacksQuorum
