@@ -75,8 +75,7 @@ internal static class HelpTexts
         no group key. akka.consensus.allow-plaintext = on lifts these requirements. With TLS, seed nodes begin with akka.ssl.tcp://.
 
         Examples:
-          akka-consensus node --name $HOSTNAME --listen 0.0.0.0 --advertise $HOSTNAME --peers a,b,c --bootstrap-nodes a,b,c \
-            --data /var/lib/akka-consensus
+          akka-consensus node --name a --listen 0.0.0.0 --advertise a --peers a,b,c --bootstrap-nodes a,b,c --data /var/lib/akka-consensus
           akka-consensus node --id node-2 --data akka-consensus-data/node-2      restart a node that `up` has started
           akka-consensus node --id node-4 --join                                 start a further node; then run `members add node-4`
           akka-consensus node --id a --config site.conf --config a.conf --data /var/lib/akka-consensus

@@ -10,7 +10,8 @@ namespace Akka.Consensus.Simulation.Members;
 /// <summary>Checks R9 to R11 in a group whose nodes have names.</summary>
 internal sealed class TemplateChecker(MembersCluster cluster) : Observer
 {
-    private readonly Dictionary<(Node Client, int Incarnation), long?> _met = [];
+    private readonly Dictionary<(Node Client, int Incarnation), long> _met = [];
+    private readonly Dictionary<NodeId, long> _lineages = [];
     private readonly HashSet<(RoleHost Proposer, int Incarnation)> _haveMetMember = [];
     private readonly HashSet<(NodeId Node, long Group)> _pledges = [];
     private readonly Dictionary<long, Membership> _proposed = [];
@@ -77,6 +78,8 @@ internal sealed class TemplateChecker(MembersCluster cluster) : Observer
     public void AcceptorStepped(Node node, Acceptor acceptor)
     {
         var first = acceptor.Membership;
+        if (first.IsKnown)
+            _lineages[node.Id] = first.Lineage;
         if (first is not { IsKnown: true, Epoch: 0 } || _groups.Exists(known => known.Group == first.Group))
             return;
         foreach (var voter in first.Voters.Where(id => !_pledges.Contains((id, first.Group))))
@@ -95,10 +98,10 @@ internal sealed class TemplateChecker(MembersCluster cluster) : Observer
         if (message is Hello { IsMember: true })
             _haveMetMember.Add((to, to.Incarnation));
 
-        // Only members send these, so the sender had its group already.
+        // Only members send these, so the sender had its group already. It may have lost that in a crash since.
         if (to.Address.Role != Role.Client || message is not (SessionAnswers or ReplicaAnswer))
             return;
-        var (client, group) = ((to.Node, to.Node.Incarnation), cluster.NodeOf(from.Node).Stamp?.Lineage);
+        var (client, group) = ((to.Node, to.Node.Incarnation), _lineages.GetValueOrDefault(from.Node));
         if (!_met.TryAdd(client, group) && _met[client] != group)
             World.Violate("R9", $"{to.Name} takes {TraceFormat.Of(message)} from {from}, which is of another lineage than it has met");
     }
