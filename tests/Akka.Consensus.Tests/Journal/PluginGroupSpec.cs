@@ -9,7 +9,8 @@ namespace Akka.Consensus.Tests.Journal;
 /// <summary>Empty data directories beside the rows of a group whose only voter was <c>node-1</c>.</summary>
 public sealed class PluginGroupSpec : TestBed, IClassFixture<StoppedPluginVoter>
 {
-    private const string Named = "name = pod, voters = 1, members = [], election-timeout = 150ms, heartbeat-interval = 50ms";
+    private const string Named =
+        "name = pod, bootstrap-nodes = [pod], voters = 1, members = [], election-timeout = 150ms, heartbeat-interval = 50ms";
     private const string NamedId = "pod~0000000b";
 
     public PluginGroupSpec(StoppedPluginVoter stopped) => SqlitePluginSpec.Execute(stopped.Connection, $"VACUUM INTO '{DatabaseFile}'");
