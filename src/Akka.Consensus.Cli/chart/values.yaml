@@ -18,7 +18,7 @@ voters: 3
 replicas: null
 
 # Whether the first pods may bootstrap a group when all their volumes are empty. Every `helm upgrade` forbids that by itself: a group that
-# has lost its volumes then waits for a restore, instead of starting again with low tokens. Tools that only render the chart, such as
+# has lost its volumes then waits for a restore, instead of starting again without its data. Tools that only render the chart, such as
 # Argo CD, never upgrade. With them, turn this off after the first installation.
 mayFound: true
 

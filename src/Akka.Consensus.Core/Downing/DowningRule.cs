@@ -222,7 +222,11 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         _peers = others.ToDictionary(m => m.Id, m => _peers.GetValueOrDefault(m.Id) ?? new Peer(now));
         _quarantinedBy.IntersectWith(others.Where(m => !m.IsGoing).Select(m => m.Id));
         if (_isNewlyRead && _registry is { } registry)
+        {
             Namesakes?.RemoveUnrelated(now, registry, IsStranger);
+            Foreign.Read(registry);
+        }
+
         foreach (var member in others)
         {
             var peer = _peers[member.Id];

@@ -11,7 +11,9 @@ internal sealed class ForeignDownings(DowningSettings settings)
 
     // When each was last seen as a member.
     private readonly SortedDictionary<string, TimeSpan> _voters = new(StringComparer.Ordinal);
-    private TimeSpan _leasesFrom = TimeSpan.MinValue;
+
+    // The members that were never seen to hold a member lock, and when their margins end.
+    private readonly SortedDictionary<string, TimeSpan> _unleased = new(StringComparer.Ordinal);
     private TimeSpan _nextProbe = TimeSpan.MinValue;
     private TimeSpan? _confirmedAt;
 
@@ -19,7 +21,7 @@ internal sealed class ForeignDownings(DowningSettings settings)
     public string? Survivor { get; private set; }
 
     /// <summary>False while a downed member may still run singletons and shards without leases.</summary>
-    public bool AllowsLeases(TimeSpan now) => now >= _leasesFrom;
+    public bool AllowsLeases => _unleased.Count == 0;
 
     /// <summary>Call this with each step while the member is down, but not yet removed.</summary>
     /// <param name="now">The time.</param>
@@ -28,14 +30,25 @@ internal sealed class ForeignDownings(DowningSettings settings)
     public void Observe(TimeSpan now, ClusterMember member, bool hasLeases)
     {
         if (!hasLeases)
-            _leasesFrom = now + settings.MarginWithoutLeases;
+            _unleased[member.Id] = now + settings.MarginWithoutLeases;
         if (member.Node is not null && (_voters.Count < MaxVoters || _voters.ContainsKey(member.Id)))
             _voters[member.Id] = now;
+    }
+
+    /// <summary>A member that has just started may see a downing before it can read the log.</summary>
+    public void Read(Registry registry)
+    {
+        foreach (var id in registry.Downed.Keys)
+            _voters.Remove(id);
+        foreach (var id in registry.Downed.Keys.Concat(registry.Members.Keys))
+            _unleased.Remove(id);
     }
 
     /// <summary>Looks for the removed voters while this member has no contact with a quorum, and forgets them once it has.</summary>
     public void Step(TimeSpan now, bool isConfirmed, Effects effects)
     {
+        foreach (var (id, _) in _unleased.Where(margin => now >= margin.Value).ToList())
+            _unleased.Remove(id);
         if (isConfirmed || _confirmedAt is null)
             _confirmedAt = now;
         if (now < _nextProbe)

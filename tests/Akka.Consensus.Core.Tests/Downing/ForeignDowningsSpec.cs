@@ -23,19 +23,31 @@ public sealed class ForeignDowningsSpec
     {
         HeldLock[] held = kind switch { "registered" => [Registered], "decided" => [Decided], _ => [] };
 
-        var closed = Run(held, isConfirmed: _ => true, isDown: kind != "exiting").Count(step => !_rule.Foreign.AllowsLeases(step.Now));
+        var closed = Run(held, isConfirmed: _ => true, isDown: kind != "exiting").Count(_ => !_rule.Foreign.AllowsLeases);
 
         Assert.Equal(seconds, closed);
     }
 
     [Theory]
-    [InlineData(0, 0, 20)]
-    [InlineData(0, 15, 30)]
-    [InlineData(25, 99, null)]
-    [InlineData(0, 99, null)]
-    public void A_member_should_stop_if_it_lacks_a_quorum_while_a_removed_voter_runs(int quorumFrom, int quorumUntil, int? second) =>
-        Assert.Equal(second, SecondOfStop([Registered], now => now >= quorumFrom && now <= quorumUntil, answersUntil: 99,
-            answersFrom: quorumFrom));
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_later_read_of_the_members_lock_or_of_a_decision_should_end_the_wait(bool isDecided)
+    {
+        foreach (var (now, _) in Run([], isConfirmed: _ => true, isDown: true).Take(11))
+        {
+            Assert.Equal(now.TotalSeconds is < 5 or > 9, _rule.Foreign.AllowsLeases);
+            if (now.TotalSeconds == 9)
+                _rule.Read(new Registry("app", [isDecided ? Decided : Registered], []));
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 20)]
+    [InlineData(15, 30)]
+    [InlineData(25, null)]
+    [InlineData(99, null)]
+    public void A_member_should_stop_if_it_lacks_a_quorum_while_a_removed_voter_runs(int quorumUntil, int? second) =>
+        Assert.Equal(second, SecondOfStop([Registered], now => now <= quorumUntil, answersUntil: 99));
 
     [Theory]
     [InlineData(-1)]
@@ -50,13 +62,13 @@ public sealed class ForeignDowningsSpec
     private static HeldLock Held(string name, string value) => new(name, default, default, "", Waiting: 0) { Value = value };
 
     /// <summary>The process answers each probe while it runs, and the stop follows in the next step.</summary>
-    private int? SecondOfStop(HeldLock[] held, Func<int, bool> isConfirmed, int answersUntil, int answersFrom = 0)
+    private int? SecondOfStop(HeldLock[] held, Func<int, bool> isConfirmed, int answersUntil)
     {
         foreach (var (now, outcomes) in Run(held, isConfirmed, isDown: true))
         {
             if (outcomes.Any(outcome => outcome is DownMember down && down.Id != Other.Id))
                 return (int)now.TotalSeconds - 1;
-            if (outcomes.Contains(new ProbeMember(Other.Id)) && now.TotalSeconds >= answersFrom && now.TotalSeconds <= answersUntil)
+            if (outcomes.Contains(new ProbeMember(Other.Id)) && now.TotalSeconds <= answersUntil)
                 _rule.Foreign.Answered(now, ClusterLocks.AddressOf(Other.Id));
         }
 

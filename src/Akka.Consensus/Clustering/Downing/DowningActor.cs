@@ -113,7 +113,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, SessionClient client
     {
         var others = _view.Others(_settings);
         Rule.Step(Clock.Now, others, _memberLock?.State == LockState.Held, _effects);
-        var mayTakeLeases = Rule.IsAdmitted && Rule.Foreign.AllowsLeases(Clock.Now) && JoinCheck.Of(Context.System).Passed.IsCompleted;
+        var mayTakeLeases = Rule.IsAdmitted && Rule.Foreign.AllowsLeases && JoinCheck.Of(Context.System).Passed.IsCompleted;
         _gate.DependOn(mayTakeLeases ? _memberLock : null);
         foreach (var effect in _effects.Items)
             Execute(effect.Outcome);
