@@ -10,7 +10,7 @@ internal static class TailCommand
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     // A longer name shifts the rest of its row, because rows that are already printed cannot be realigned.
-    private static readonly int[] Widths = [8, 7, 11, 20, 24, 7, 0];
+    private static readonly int[] Widths = [8, 7, 11, 20, 24, 15, 0];
 
     public static Command Create()
     {
