@@ -6,6 +6,7 @@ using Akka.Configuration.Hocon;
 using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Clustering;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Plugin;
 using Akka.Hosting;
 using Akka.Remote.Transport.DotNetty;
@@ -118,7 +119,8 @@ internal sealed class HostSetup : Setup
     /// <summary>Refuses an unsafe node before it opens its port, takes a seat, or writes to its data directory.</summary>
     private Config Identify(Config config)
     {
-        var node = NodeSetup.Of(config, ConsensusSettings.Create(config));
+        var settings = ConsensusSettings.Create(config);
+        var node = settings.Setup;
         var tls = _builder.Setups.OfType<DotNettySslSetup>().LastOrDefault();
         var listens = config.GetString(ProviderKey, "local") is var provider && provider != "local"
             && !provider.Contains(nameof(LocalActorRefProvider), StringComparison.Ordinal);
@@ -129,6 +131,8 @@ internal sealed class HostSetup : Setup
         if (node is SeatSetup seated)
             return Seat.Choose(seated, plugins, RequireProtections).SafeWithFallback(SeatSetup.ExclusivePort(config));
         RequireProtections();
+        if (node is NamedSetup)
+            NodeIdentity.RefuseMove(settings.Name, from: DataDirectoryPath.Default, to: settings.DataDirectory);
         return node.Identify(plugins);
 
         void RequireProtections()

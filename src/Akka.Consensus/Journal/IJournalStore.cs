@@ -36,7 +36,7 @@ internal interface IJournalStore : IDisposable
 
     /// <summary>
     /// Whether the store has found a journal of an existing group, beside this node's own. Then the node must not bootstrap a group: if
-    /// all nodes have lost only their data directories, a new group would issue the old one's tokens again.
+    /// all nodes have lost only their data directories, a new group would lack the old one's data.
     /// </summary>
     bool HasFormerJournal => false;
 

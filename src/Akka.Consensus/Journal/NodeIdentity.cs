@@ -51,6 +51,16 @@ internal static class NodeIdentity
     /// <summary>Whether a node with a name has used the folder.</summary>
     public static bool ExistsIn(string folder) => File.Exists(Path.Combine(folder, FileName));
 
+    /// <summary>Refuses to begin anew in one folder while another has this node's journal, which would be lost unnoticed.</summary>
+    public static void RefuseMove(string name, string from, string to)
+    {
+        if (!ExistsIn(to) && Read(from) is ({ } id, IsRemoved: false) && NodeName.Of(id) == name && FilesWith(JournalPrefix, from).Any())
+        {
+            throw new ConsensusConfigurationException($"The data directory '{Path.GetFullPath(to)}' has no journal, but that of '{name}' "
+                + $"is in '{Path.GetFullPath(from)}'. Move those files into the data directory, or delete them if they are outdated.");
+        }
+    }
+
     /// <summary>Records that the next start needs a new id.</summary>
     public static void MarkRemoved(string folder, NodeId id) => PrivateAccess.Write(Path.Combine(folder, FileName), $"{id}\n{Removed}\n");
 

@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Consensus.Clustering;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Remoting;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
@@ -97,6 +98,20 @@ public sealed class CallOrderSpec : TestBed
         var id = config.GetString("akka.consensus.node-id");
         Assert.Contains(id, File.ReadAllText(Path.Combine(Folder, "node.id")), StringComparison.Ordinal);
         Assert.Equal(["ovens", "consensus", $"consensus-node.{id}", "consensus-group.default"], config.GetStringList("akka.cluster.roles"));
+    }
+
+    [Fact]
+    public void A_node_should_not_leave_its_journal_behind_in_the_default_directory()
+    {
+        var (former, chosen) = (Path.Combine(Folder, "former"), Path.Combine(Folder, "chosen"));
+        NodeIdentity.Resolve("a", former);
+        File.WriteAllText(Path.Combine(former, HighWaterMark.FileName), "");
+
+        var refusal = Assert.Throws<ConsensusConfigurationException>(() => NodeIdentity.RefuseMove("a", former, chosen));
+
+        Assert.Contains(former, refusal.Message, StringComparison.Ordinal);
+        Assert.Null(Record.Exception(() => NodeIdentity.RefuseMove("b", former, chosen)));
+        Assert.Null(Record.Exception(() => NodeIdentity.RefuseMove("a", former, former)));
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Akka.Consensus.Hosting;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Xunit;

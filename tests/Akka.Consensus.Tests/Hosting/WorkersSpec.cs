@@ -6,7 +6,6 @@ using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
-using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

@@ -46,7 +46,7 @@ internal sealed record PluginGroup(bool HasExisted, string? Notice)
         var isSecond = hasExisted && isNew && founders.Count > 0 && !node.GetBoolean("join") && !leaders.Intersect(founders).Any();
         return new PluginGroup(hasExisted, !isSecond ? null
             : $"The database of '{journalPluginId}' already contains a group '{group}', and akka.consensus.members names other voters. "
-            + "They form a new group, whose fencing tokens begin again. To keep the former group's state, restore a backup instead.");
+            + "They form a new group. To keep the former group's state, restore a backup instead.");
     }
 
     /// <summary>The group's persistence ids, each from its node's id on.</summary>
