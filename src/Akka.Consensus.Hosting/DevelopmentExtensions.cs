@@ -27,15 +27,14 @@ public static class DevelopmentExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var setup = HostSetup.Of(builder);
         var temporary = Path.Combine(Path.GetTempPath(), $"akka-consensus-{Guid.NewGuid():N}");
-        var options = new ConsensusOptions { NodeId = "development", Join = false, ContactPoints = [], DataDirectory = temporary };
-        (options.Name, options.InDatabase) = ("", false);
+        var options = new ConsensusOptions { NodeId = "development", DataDirectory = temporary };
         configure(options);
         options.Members ??= [options.NodeId ?? ""];
-        setup.Development = options.ToHocon().ToConfig().WithFallback($$"""
+        setup.Development = $$"""
             akka.remote.dot-netty.tcp { hostname = "{{Loopback}}", public-hostname = "{{Loopback}}", port = 0, public-port = 0 }
             akka.cluster { seed-nodes = [], min-nr-of-members = 1 }
-            akka.consensus { seed-nodes = [], development = on }
-            """);
+            akka.consensus { seed-nodes = [], development = on, name = "", in-database = off, join = off, client.contact-points = [] }
+            """;
         setup.AddDefaults("akka.consensus.client.session-ttl = 1h");
         return builder
             .WithActorRefProvider(ProviderSelection.Cluster.Instance)

@@ -22,13 +22,12 @@ public static class HardeningExtensions
         ArgumentNullException.ThrowIfNull(trustedSelectionPaths);
         var setup = HostSetup.Of(builder);
         setup.IsHardened = true;
-        builder.AddHocon(UntrustedMode.With(trustedSelectionPaths), HoconAddMode.Prepend);
+        setup.AddDefaults($"akka.actor.serialization-settings.json.{RefusingSerializer.AllowStored} = on");
         var type = typeof(RefusingSerializer);
-        builder.AddHocon(new Hocon("akka.actor.serializers").Add("json", $"{type.FullName}, {type.Assembly.GetName().Name}").ToConfig(),
-            HoconAddMode.Prepend);
-        builder.AddHocon($"akka.actor.serialization-settings.json.{RefusingSerializer.AllowStored} = on", HoconAddMode.Prepend);
-        setup.Override(present => new Hocon(TransportCheck.Usual)
-            .Add("transport-class", TransportCheck.NeedsOurs(present) ? TcpTransport.ClassName : null).ToConfig());
+        setup.Override(present => new Hocon("")
+            .Add("akka.actor.serializers.json", $"{type.FullName}, {type.Assembly.GetName().Name}")
+            .Add($"{TransportCheck.Usual}.transport-class", TransportCheck.NeedsOurs(present) ? TcpTransport.ClassName : null).ToConfig()
+            .WithFallback(UntrustedMode.With(trustedSelectionPaths.Concat(present.GetStringList("akka.remote.trusted-selection-paths")))));
         return builder;
     }
 }

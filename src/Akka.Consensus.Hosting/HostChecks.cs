@@ -29,7 +29,7 @@ internal static class HostChecks
             if (configuration is IConfigurationRoot root)
                 RefuseHiddenValues(root, sections);
             if (Protections.IsVoter(config))
-                Protections.RefuseIgnored(config, "configuration entry", configuration.AsEnumerable());
+                Protections.RefuseIgnored(config, "configuration entry", configuration.AsEnumerable().Where(e => e.Value is [_, ..]));
         }
     }
 
@@ -38,7 +38,8 @@ internal static class HostChecks
         if (host?.IsProduction() == true)
         {
             throw new ConsensusConfigurationException("WithConsensusForDevelopment cannot run in the environment Production, because each "
-                + "replica would grant every lock. For development or a test, set DOTNET_ENVIRONMENT=Development, or call UseEnvironment. "
+                + "replica would grant every lock. For development, set DOTNET_ENVIRONMENT=Development. A test's host may ignore that "
+                + "variable, so call UseEnvironment(\"Testing\") on its builder, or set its EnvironmentName. "
                 + "For one replica in production, call WithRemoting, WithClustering, WithConsensusClustering, and WithConsensus with "
                 + "Name = \"a\", Voters = 1, BootstrapNodes = [\"a\"], its own address in Peers, and a DataDirectory.");
         }
@@ -48,7 +49,8 @@ internal static class HostChecks
     private static void RefuseHiddenValues(IConfigurationRoot root, IEnumerable<string> sections)
     {
         var guarded = sections.Append("akka:consensus").SelectMany(section => Guarded.Select(key => Secrets.Letters(section) + key));
-        foreach (var (key, _) in root.AsEnumerable().Where(entry => entry.Value is "" && guarded.Contains(Secrets.Letters(entry.Key))))
+        var empty = root.AsEnumerable().Where(entry => string.IsNullOrEmpty(entry.Value)).Select(entry => entry.Key);
+        foreach (var key in empty.Where(key => guarded.Contains(Secrets.Letters(key)) && !root.GetSection(key).GetChildren().Any()))
         {
             if (root.Providers.FirstOrDefault(source => source.TryGet(key, out var value) && value is [_, ..]) is { } hidden)
             {

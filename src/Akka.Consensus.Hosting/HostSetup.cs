@@ -110,10 +110,22 @@ internal sealed class HostSetup : Setup
             own = new Hocon("").Add(ProviderKey, NameOf(_builder.ActorRefProvider.Value)).ToConfig().WithFallback(own);
         own = Development.SafeWithFallback(own);
         var threads = TransportCheck.NeedsOurs(own) ? ConsensusHostingExtensions.Threads : Config.Empty;
-        Config[] defaults = [.. _defaults, threads, SqlPluginDefaults.For(own), Consensus.DefaultConfig()];
-        var present = defaults.Aggregate(own, (upper, lower) => upper.SafeWithFallback(lower));
+        var defaults = _defaults.Append(threads).Aggregate(SqlPluginDefaults.For(own), (upper, lower) => upper.SafeWithFallback(lower));
+        var present = OverAkkasDefaults(defaults, own).SafeWithFallback(own).SafeWithFallback(defaults)
+            .SafeWithFallback(Consensus.DefaultConfig());
         var config = _overrides.Aggregate(present, (lower, settings) => settings(present).SafeWithFallback(lower));
         return Identify(config).SafeWithFallback(config);
+    }
+
+    /// <summary>An application that has added all of Akka's reference configuration has not chosen the values in it.</summary>
+    private static Config OverAkkasDefaults(Config defaults, Config own)
+    {
+        if (!own.HasPath("akka.version"))
+            return Config.Empty;
+        var akkas = ConfigurationFactory.Default();
+        return MisplacedSettings.Leaves(defaults.Root, []).Select(leaf => string.Join('.', leaf.Path))
+            .Where(key => akkas.GetString(key) is { } value && value == own.GetString(key))
+            .Aggregate(new Hocon(""), (hocon, key) => hocon.Add(key, defaults.GetString(key))).ToConfig();
     }
 
     /// <summary>Refuses an unsafe node before it opens its port, takes a seat, or writes to its data directory.</summary>

@@ -98,7 +98,7 @@ internal static partial class MisplacedSettings
         : value.IsArray() ? string.Join(',', value.GetArray().Select(item => item.GetString()))
         : value.GetString() ?? "";
 
-    private static IEnumerable<(string[] Path, HoconValue Value)> Leaves(HoconValue value, string[] path)
+    public static IEnumerable<(string[] Path, HoconValue Value)> Leaves(HoconValue value, string[] path)
     {
         if (!value.IsObject())
             return path.Length == 0 ? [] : [(path, value)];

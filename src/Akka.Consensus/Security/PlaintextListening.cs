@@ -12,8 +12,7 @@ namespace Akka.Consensus;
 public static class PlaintextListening
 {
     private const string AllowKey = "akka.consensus.allow-plaintext";
-    private const string Generate =
-        "Generate it with \"openssl rand -base64 32\". If a file has it, check that no empty environment variable hides it.";
+    private const string Generate = "Generate it with \"openssl rand -base64 32\".";
 
     /// <summary>
     /// Rejects a configuration in which a node listens beyond its own host without mutual TLS, unless

@@ -1,6 +1,5 @@
 using System.Collections;
 using Akka.Configuration;
-using Akka.Consensus.Serialization;
 using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Consensus;
@@ -58,21 +57,15 @@ internal static class Protections
         var missing = Keys.Where(key => IsMissing(system, key) && !(key == Certificate && hasAkkasTls)).ToList();
         foreach (var (name, value) in entries)
         {
-            var letters = Secrets.Letters(name);
-            if (missing.Find(key => letters.EndsWith(Secrets.Letters($"consensus.{key}"), StringComparison.Ordinal)) is not { } key)
+            // An entry with any other prefix may be meant for another group.
+            string[] spellings = [Secrets.Letters(name), Secrets.Letters($"akka.{name}")];
+            if (missing.Find(key => spellings.Contains(Secrets.Letters($"{Section}.{key}"))) is not { } key)
                 continue;
-            if (value is [_, ..])
-            {
-                throw new ConsensusConfigurationException($"The {kind} {name} has no effect, so this voter would have no {key}. Pass its "
-                    + $"section to WithConsensus, as in WithConsensus(configuration.GetSection(\"Consensus\")), or set {Section}.{key}. "
-                    + $"If the {kind} is not meant for this process, remove it.");
-            }
-
-            if (name is GroupKey.Variable or LockClientSettings.OperatorSecretVariable)
-            {
-                throw new ConsensusConfigurationException(
-                    $"The {kind} {name} is empty, so this voter would have no {key}. Give it a value, or remove it.");
-            }
+            throw new ConsensusConfigurationException(string.IsNullOrEmpty(value)
+                ? $"The {kind} {name} is empty, so this voter would have no {key}. Give it a value, or remove it."
+                : $"The {kind} {name} has no effect, so this voter would have no {key}. Pass its section to WithConsensus, as in "
+                    + $"WithConsensus(configuration.GetSection(\"Consensus\")), or set {Section}.{key}. If the {kind} is not meant for "
+                    + "this process, remove it.");
         }
     }
 

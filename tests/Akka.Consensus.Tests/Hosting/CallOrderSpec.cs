@@ -8,9 +8,12 @@ using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Remoting;
+using Akka.Consensus.Serialization;
+using Akka.Consensus.Threads;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
 using Akka.Remote.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
@@ -126,6 +129,30 @@ public sealed class CallOrderSpec : TestBed
         Assert.Equal(("lease-majority", "judges", "3s"), (resolver.GetString("active-strategy"),
             resolver.GetString("lease-majority.role"), resolver.GetString("lease-majority.release-after")));
     }
+
+    [Theory]
+    [InlineData(HoconAddMode.Append)]
+    [InlineData(HoconAddMode.Prepend)]
+    public void A_file_that_falls_back_to_Akkas_defaults_should_undo_none_of_our_calls(HoconAddMode mode)
+    {
+        Config file = "akka { remote.trusted-selection-paths = [/user/mine], actor.internal-dispatcher.executor = default-executor }";
+        using var host = TestHost.Build(builder => builder.Services.AddShop(akka => akka.WithConsensus().WithConsensusThreads()
+            .WithHardenedSerialization("/user/worker").AddHocon(file.WithFallback(ConfigurationFactory.Default()), mode)));
+
+        var config = HostSetup.Of(host.Services.GetRequiredService<AkkaConfigurationBuilder>()).Configuration.GetConfig("akka");
+
+        Assert.False(config.GetBoolean("coordinated-shutdown.run-by-clr-shutdown-hook"));
+        Assert.Equal(typeof(RefusingSerializer), Type.GetType(config.GetString("actor.serializers.json")));
+        Assert.Equal(typeof(ThreadScheduler), Type.GetType(config.GetString("scheduler.implementation")));
+        Assert.Equal("default-executor", config.GetString("actor.internal-dispatcher.executor"));
+        Assert.Equal([.. UntrustedMode.SelectionPaths, "/user/worker", "/user/mine"],
+            config.GetStringList("remote.trusted-selection-paths"));
+    }
+
+    [Fact]
+    public void Development_mode_should_use_a_later_data_directory() => Assert.Equal(Folder, TestHost.ConfigurationOf(akka =>
+        akka.WithConsensusForDevelopment().AddHocon($"akka.consensus {{ name = a, data-dir = {Quoted(Folder)} }}", HoconAddMode.Prepend))
+        .GetString("akka.consensus.data-dir"));
 
     [Fact]
     public void A_custom_provider_should_stay_selected()

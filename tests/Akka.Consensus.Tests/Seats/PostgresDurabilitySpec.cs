@@ -151,8 +151,17 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
         Assert.Null(Warning());
         server.Execute(_database, "GRANT SELECT ON pg_stat_replication TO PUBLIC");
 
-        await SetAsync("synchronous_standby_names", "*");
-        Assert.Null(Warning());
+        foreach (var archivers in (string[])["barman_receive_wal", "FIRST 1 (barman_receive_wal, \"pg_receivewal\")"])
+        {
+            await SetAsync("synchronous_standby_names", archivers);
+            Assert.Contains(Asynchronous, Warning(), StringComparison.Ordinal);
+        }
+
+        foreach (var standbys in (string[])["*", "ANY 1 (barman_receive_wal, second)"])
+        {
+            await SetAsync("synchronous_standby_names", standbys);
+            Assert.Null(Warning());
+        }
 
         string? Warning(bool isVouched = false)
         {

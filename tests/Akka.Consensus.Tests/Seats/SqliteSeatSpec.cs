@@ -345,7 +345,7 @@ public sealed class SqliteSeatSpec : SeatSpec
     [InlineData("voters = 2", "must be odd")]
     [InlineData("seats.takeover-wait = 1s", "at least 5s")]
     [InlineData("journal.store = sqlite", "Remove akka.consensus.journal.store")]
-    [InlineData("journal.journal-plugin-id = akka.persistence.journal.inmem", "Call WithSqlPersistence before WithConsensus")]
+    [InlineData("journal.journal-plugin-id = akka.persistence.journal.inmem", "Call WithSqlPersistence")]
     public async Task A_wrong_setting_should_be_refused_before_the_database_is_used(string settings, string remedy)
     {
         Assert.Contains(remedy, (await Assert.ThrowsAsync<ConsensusConfigurationException>(() => StartAsync(settings))).Message);

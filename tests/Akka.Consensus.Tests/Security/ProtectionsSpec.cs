@@ -75,13 +75,14 @@ public sealed class ProtectionsSpec : TestBed
 
     [Theory]
     [InlineData("OperatorSecret", Secret)]
+    [InlineData("OperatorSecret", Secret, null)]
     [InlineData("GroupKey", Secret)]
     [InlineData("NodeId", "a")]
     [InlineData("Join", "true")]
     [InlineData("Tls:CheckName", "true")]
-    public async Task An_empty_variable_should_not_hide_the_value_of_a_file(string key, string value)
+    public async Task An_empty_variable_should_not_hide_the_value_of_a_file(string key, string value, string? empty = "")
     {
-        using var host = CreateWithSection([("NodeId", "a"), (key, value)], [(key, "")]);
+        using var host = CreateWithSection([("NodeId", "a"), (key, value)], [(key, empty)]);
 
         Assert.Contains($"Votes:{key} is empty, which hides", await RefusalAsync(host), StringComparison.Ordinal);
     }
@@ -116,6 +117,8 @@ public sealed class ProtectionsSpec : TestBed
     [InlineData("AKKA_CONSENSUS_OPERATOR_SECRET", "", "operator-secret = X", false)]
     [InlineData("Consensus__OperatorSecret", Secret, "operator-secret = X", false)]
     [InlineData("AKKA_CONSENSUS_CERTIFICATE", "for-the-cli.pem", "", false)]
+    [InlineData("Consensus__GroupKey", "", "allow-plaintext = on", true)]
+    [InlineData("Billing__Consensus__GroupKey", Secret, "", false)]
     [InlineData("KAFKA_GROUP_KEY", Secret, "", false)]
     public void A_variable_that_supplies_no_protection_should_be_refused(string name, string value, string settings, bool isRefused)
     {
@@ -162,13 +165,13 @@ public sealed class ProtectionsSpec : TestBed
     private AkkaConfigurationBuilder Vote(AkkaConfigurationBuilder akka) =>
         akka.WithConsensus(new ConsensusOptions { NodeId = "a", Members = ["a"], DataDirectory = Folder });
 
-    private IHost CreateWithSection(params (string Key, string Value)[][] sources)
+    private IHost CreateWithSection(params (string Key, string? Value)[][] sources)
     {
         IConfiguration? section = null;
         return Create(akka => akka.WithConsensus(section!, o => (o.Members, o.DataDirectory) = (["a"], Folder)), builder =>
         {
             foreach (var source in sources)
-                builder.Configuration.AddInMemoryCollection(source.Distinct().ToDictionary(e => $"Votes:{e.Key}", string? (e) => e.Value));
+                builder.Configuration.AddInMemoryCollection(source.Distinct().ToDictionary(e => $"Votes:{e.Key}", e => e.Value));
             section = builder.Configuration.GetSection("Votes");
         });
     }

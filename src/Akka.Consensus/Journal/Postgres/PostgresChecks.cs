@@ -10,10 +10,12 @@ internal static class PostgresChecks
 {
     // A logical subscriber is connected to a database, and a standby is not. A backup or an archiver replays nothing. But an ordinary user
     // sees only the names of these clients, and which of them take a base backup, whose second connection has the same name. If standbys
-    // are named as synchronous and none of them runs, commits wait.
+    // are named as synchronous and none of them runs, commits wait. But a list that names only archivers waits for no standby.
     private const string FindAsynchronousStandby = """
         SELECT min(r.application_name) FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid)
-        WHERE current_setting('synchronous_standby_names') = '' AND a.datid IS NULL AND (r.state IS NULL OR r.replay_lsn IS NOT NULL)
+        WHERE current_setting('synchronous_standby_names')
+            ~* '^$|^((first|any)?\s*\d+\s*\()?([\s,"]*(pg_receivewal|barman_\w+))+[\s")]*$'
+          AND a.datid IS NULL AND (r.state IS NULL OR r.replay_lsn IS NOT NULL)
           AND r.application_name !~ '^(pg_basebackup|pg_receivewal|barman_)'
           AND r.application_name NOT IN (SELECT application_name FROM pg_stat_replication JOIN pg_stat_progress_basebackup USING (pid))
         """;
