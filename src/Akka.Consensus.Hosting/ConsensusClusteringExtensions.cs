@@ -45,6 +45,7 @@ public static class ConsensusClusteringExtensions
     {
         var provider = typeof(ConsensusDowningProvider);
         var settings = new Hocon("").Add("akka.cluster.downing-provider-class", $"{provider.FullName}, {provider.Assembly.GetName().Name}");
+        settings.Add("akka.cluster.roles", [.. present.GetStringList("akka.cluster.roles").Union([LeaseCheck.Role])]);
         var sections = LeaseCheck.SectionsIn(present).ToList();
         foreach (var key in sections.Select(section => $"{section}.use-lease").Where(k => present.GetString(k, "").Length == 0))
             settings.Add(key, LeaseCheck.LeasePath);

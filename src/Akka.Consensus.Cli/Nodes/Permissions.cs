@@ -37,6 +37,7 @@ internal static class Permissions
         try
         {
             File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Failures.Warn($"{folder} was accessible to other users. It contains the journal, so its mode is now 700.");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -234,7 +234,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             if (!member.IsUnreachable)
                 peer.ReachableAt = now;
             if (member.IsDown && peer.DecidedAt is null && _registry?.Downed.ContainsKey(member.Id) != true)
-                Foreign.Observe(now, member, hasLeases: peer.IsRegistered);
+                Foreign.Observe(now, member, hasLeases: member.HasLeases || peer.IsRegistered);
         }
     }
 

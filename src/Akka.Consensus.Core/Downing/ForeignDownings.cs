@@ -26,7 +26,7 @@ internal sealed class ForeignDownings(DowningSettings settings)
     /// <summary>Call this with each step while the member is down, but not yet removed.</summary>
     /// <param name="now">The time.</param>
     /// <param name="member">The downed member.</param>
-    /// <param name="hasLeases">Whether it was seen to hold its member lock.</param>
+    /// <param name="hasLeases">Whether it has declared that, or was seen to hold its member lock.</param>
     public void Observe(TimeSpan now, ClusterMember member, bool hasLeases)
     {
         if (!hasLeases)

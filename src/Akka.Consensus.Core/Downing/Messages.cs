@@ -16,6 +16,9 @@ internal sealed record ClusterMember(string Id, NodeId? Node)
 
     /// <summary>Whether it is down. Unlike an exiting member, it has handed nothing over.</summary>
     public bool IsDown { get; init; }
+
+    /// <summary>Whether it has declared that its singletons and shards have leases, which is known before it registers.</summary>
+    public bool HasLeases { get; init; }
 }
 
 /// <summary>The times of the <see cref="DowningRule"/>.</summary>

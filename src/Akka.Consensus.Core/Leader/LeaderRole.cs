@@ -353,6 +353,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <remarks>
     /// A log of at most one entry has granted no lock, so <see cref="BeginEpoch"/> takes none away. A longer log has that entry already,
     /// unless an earlier release began it. Groups on disks cannot use <see cref="Members.RaiseTokens"/>, which their format lacks.
+    /// A new group with seats stays in epoch 0. Otherwise the dump of an earlier one, restored over it, would lower the tokens.
     /// </remarks>
     private void RaiseTokens(Effects effects)
     {
@@ -363,7 +364,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         if (!isNewGroup && !settings.HasSeats)
             return;
         var floor = BeginEpoch.FloorAt(WallClock());
-        var isProposed = requests.Propose(isNewGroup ? new BeginEpoch(BeginEpoch.Usual) { Floor = floor } : new RaiseTokens(floor));
+        var isProposed = requests.Propose(settings.HasSeats ? new RaiseTokens(floor) : new BeginEpoch(BeginEpoch.Usual) { Floor = floor });
         Invariant.Require(proposer.IsSealed || (isProposed && requests.Count == 1), "A ballot raises the tokens before anything else.");
         proposer.Flush(effects);
     }

@@ -12,7 +12,7 @@ public readonly record struct FencingToken(long Value) : IComparable<FencingToke
 {
     private const int NumberBits = 48;
 
-    /// <summary>Usually 1. It rises only in a restore, if an operator asks for that, or if the host's clock is behind.</summary>
+    /// <summary>Usually 0 or 1. Only a restore or a recovery raises it.</summary>
     public int Epoch => (int)(Value >> NumberBits);
 
     /// <summary>Rises with each grant of an epoch. It is at least the log index of the grant, and may jump.</summary>

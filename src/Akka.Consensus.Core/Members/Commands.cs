@@ -16,9 +16,9 @@ internal sealed record Reconfigure(Membership Next, bool IsStopSign) : Command
     }
 }
 
-/// <summary>Begins a new or restored group. It ends all sessions, and puts later fencing tokens above all earlier ones (R7).</summary>
+/// <summary>Begins a restored group, or a new one on disks. It ends all sessions, and raises the fencing tokens (R7).</summary>
 /// <remarks>
-/// A new group knows nothing about earlier ones, so only the wall clock can order their tokens. All groups therefore share the epoch
+/// A new group knows nothing about earlier ones, so only the wall clock can order their tokens. These groups therefore share the epoch
 /// <see cref="Usual"/>, and differ in their <see cref="Floor"/>.
 /// </remarks>
 /// <param name="Epoch">The epoch of the tokens. It need not be the <see cref="Membership.Epoch"/>.</param>

@@ -37,7 +37,7 @@ internal sealed class Group : UntypedActor
                 ? Core.Members.BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch)
                 : null,
 
-            // Development stays in epoch 0, so its tokens cannot lock a real group out of a fencing guard.
+            // Development stays in epoch 0, so its tokens cannot lock a group on disks out of a fencing guard.
             WallClock = settings.IsForDevelopment ? null : () => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch,
             SerialFloor = settings.IsForDevelopment ? (long)(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMicroseconds : 0,
         };

@@ -65,6 +65,7 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
                 IsSuspectedHere = !cluster.FailureDetector.IsAvailable(m.Value.Address),
                 IsGoing = m.Value.Status is MemberStatus.Exiting or MemberStatus.Down,
                 IsDown = m.Value.Status is MemberStatus.Down,
+                HasLeases = m.Value.HasRole(Leases.LeaseCheck.Role),
             }),
     ];
 }

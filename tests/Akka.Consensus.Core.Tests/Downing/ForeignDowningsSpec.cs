@@ -28,6 +28,14 @@ public sealed class ForeignDowningsSpec
         Assert.Equal(seconds, closed);
     }
 
+    [Fact]
+    public void Leases_should_not_wait_for_a_member_with_leases_that_crashed_before_it_registered()
+    {
+        _rule.Step(TimeSpan.Zero, [Other with { IsGoing = true, IsDown = true, HasLeases = true }], isConfirmed: true, new Effects());
+
+        Assert.True(_rule.Foreign.AllowsLeases);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

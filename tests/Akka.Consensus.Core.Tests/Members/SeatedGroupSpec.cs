@@ -65,7 +65,7 @@ public sealed class SeatedGroupSpec
     [InlineData(false, 0, nameof(BeginEpoch))]
     [InlineData(false, 1, nameof(BeginEpoch))]
     [InlineData(false, 2, nameof(SessionRequest))]
-    [InlineData(true, 1, nameof(BeginEpoch))]
+    [InlineData(true, 1, nameof(RaiseTokens))]
     [InlineData(true, 2, nameof(RaiseTokens))]
     public void A_ballot_should_raise_the_tokens_first_in_a_new_group_and_with_seats(bool hasSeats, long entries, string expected)
     {

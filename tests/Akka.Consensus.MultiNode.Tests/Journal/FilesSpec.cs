@@ -267,7 +267,9 @@ public sealed class FilesSpec : IDisposable
 
         Assert.Equal((OwnerFolder, OwnerFolder), (File.GetUnixFileMode(made), File.GetUnixFileMode(open)));
         var warnings = other.Lines.Where(l => l.StartsWith("akka-consensus: ", StringComparison.Ordinal));
-        Assert.Equal([$"chmod 600 '{secret}'."], warnings.Select(w => w[w.IndexOf("chmod", StringComparison.Ordinal)..]));
+        Assert.Collection(warnings,
+            folder => Assert.Contains("its mode is now 700", folder, StringComparison.Ordinal),
+            file => Assert.EndsWith($"chmod 600 '{secret}'.", file, StringComparison.Ordinal));
     }
 
     [Fact]

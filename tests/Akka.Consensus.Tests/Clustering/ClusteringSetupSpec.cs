@@ -86,6 +86,18 @@ public sealed class ClusteringSetupSpec
         Assert.StartsWith($"{path} has no lease", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_actor_that_only_takes_the_settings_of_a_singleton_should_need_no_lease()
+    {
+        var unleased = ClusterSingletonManagerSettings.Create(ClusterSingleton.DefaultConfig().GetConfig("akka.cluster.singleton"));
+        using var host = Create(akka => akka.WithActors((system, _) => system.ActorOf(Props.Create(() => new Starter(unleased)))));
+
+        await host.StartAsync();
+
+        Assert.Null(LeaseCheck.Of(host.System()).FindProblem());
+        await host.StopAsync();
+    }
+
     [Theory(DisplayName = "The start should fail if the application also chooses another way of downing")]
     [InlineData(false, "akka.cluster.downing-provider-class is 'Shop.Downing, Shop'")]
     [InlineData(true, "WithConsensusDowning")]
@@ -122,6 +134,11 @@ public sealed class ClusteringSetupSpec
             .AddHocon(ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig()), HoconAddMode.Append)
             .WithConsensusForDevelopment().WithConsensusClustering()));
         return builder.Build();
+    }
+
+    private sealed class Starter(ClusterSingletonManagerSettings settings) : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(settings);
     }
 
     private sealed class TokenTeller : UntypedActor

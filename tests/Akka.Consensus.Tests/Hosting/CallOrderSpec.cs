@@ -54,7 +54,7 @@ public sealed class CallOrderSpec : TestBed
             first["akka.cluster.gossip-interval"], first["akka.remote.transport-failure-detector.acceptable-heartbeat-pause"]));
         Assert.Equal((TcpTransport.ClassName, "off", LeaseCheck.LeasePath), (first["akka.remote.dot-netty.tcp.transport-class"],
             first["akka.persistence.journal.sql.replay-filter.mode"], first["akka.cluster.sharding.use-lease"]));
-        Assert.Matches("ovens.*consensus-node", first["akka.cluster.roles"]);
+        Assert.Matches("ovens.*consensus-leases.*consensus-node", first["akka.cluster.roles"]);
         Assert.All(Enumerable.Range(1, 25), seed => Assert.Empty(Settings(seed).Except(first).Concat(first.Except(Settings(seed)))));
 
         // A node without a journal generates its id each time.

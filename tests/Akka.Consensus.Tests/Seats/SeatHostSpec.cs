@@ -179,7 +179,7 @@ public sealed class SeatHostSpec : TestBed
             Create(akka => akka.WithConsensusClustering().WithRemoting("127.0.0.1", FirstPort), program: Generator));
 
         Assert.False(Consensus.Get(host.System()).IsVoter);
-        Assert.Equal(["back"], Cluster.Cluster.Get(host.System()).SelfRoles);
+        Assert.Equal(["back", "consensus-leases"], Cluster.Cluster.Get(host.System()).SelfRoles.Order(StringComparer.Ordinal));
         await UntilAsync(() => host.Log().Lines(_ => true).Any(line => line.Contains("without a seat", StringComparison.Ordinal)));
     }
 

@@ -253,6 +253,7 @@ public sealed class SeatShellSpec : TestBed
     {
         Config application = """
             akka { loglevel = OFF, actor.provider = cluster, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            akka.consensus.client.request-timeout = 1m
             akka.persistence.journal.auto-start-journals = [akka.consensus.journal]
             akka.persistence.snapshot-store.auto-start-snapshot-stores = [akka.consensus.snapshot-store]
             """;

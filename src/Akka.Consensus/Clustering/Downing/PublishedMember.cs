@@ -29,7 +29,8 @@ internal sealed record PublishedMember(string Id, string NodeId, string Status, 
         [
             .. from member in view.Members
                let node = settings.VoterWith(member.Roles) ?? new Core.NodeId("")
-               let roles = member.Roles.Except([ConsensusSettings.RoleOf(node), ConsensusSettings.RoleOfGroup(settings.Group)])
+               let roles = member.Roles
+                   .Except([ConsensusSettings.RoleOf(node), ConsensusSettings.RoleOfGroup(settings.Group), Leases.LeaseCheck.Role])
                select new PublishedMember(view.IdOf(member.UniqueAddress), node.Value, $"{member.Status}".ToLowerInvariant(),
                    view.IsReachable(member), member.Equals(oldest), $"{member.AppVersion}", [.. roles.Order(StringComparer.Ordinal)]),
         ];

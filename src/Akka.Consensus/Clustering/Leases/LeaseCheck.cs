@@ -15,6 +15,9 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
 {
     public const string LeasePath = "akka.coordination.lease.consensus";
 
+    /// <summary>The cluster role of a member whose singletons and shards have leases.</summary>
+    public const string Role = "consensus-leases";
+
     // An actor with more children hosts entities, not singletons.
     private const int MaxChildren = 1000;
 
@@ -23,7 +26,7 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
     /// <summary>The paths at which the singletons and shard coordinators of this process would run.</summary>
     public IEnumerable<ActorPath> Singletons =>
         from manager in TopActors()
-        let settings = manager.Argument<ClusterSingletonManagerSettings>()
+        let settings = manager.SingletonSettings()
         where settings is not null
         select manager.Path / settings.SingletonName;
 
@@ -74,7 +77,7 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
     {
         var singletons =
             from manager in TopActors()
-            let settings = manager.Argument<ClusterSingletonManagerSettings>()
+            let settings = manager.SingletonSettings()
             where settings is not null
             select FindProblem(manager.Path, settings.LeaseSettings, settings.RemovalMargin);
         var regions =
