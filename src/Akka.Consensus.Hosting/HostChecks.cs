@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.DependencyInjection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
@@ -10,10 +11,10 @@ internal static class HostChecks
 {
     // Without one of these, a node would run with less protection, or outside its group.
     private static readonly string[] Guarded =
-    [
-        "groupkey", "operatorsecret", "tlscertificate", "tlscheckname", "tlsallowednames", "name", "nodeid", "indatabase", "join", "group",
-        "environment",
-    ];
+        ["groupkey", "operatorsecret", "tlscertificate", "tlscheckname", "tlsallowednames", "join", "group", "environment"];
+
+    // Emptying one of these is also the way to choose another set-up. It is a mistake only if none is left.
+    private static readonly string[] Identities = ["name", "nodeid", "indatabase"];
 
     /// <param name="system">The host's ActorSystem.</param>
     /// <param name="sections">The paths of the sections that were passed to <c>WithConsensus</c>.</param>
@@ -27,11 +28,14 @@ internal static class HostChecks
         else if (services.GetService<IConfiguration>() is { } configuration)
         {
             if (configuration is IConfigurationRoot root)
-                RefuseHiddenValues(root, sections);
+                RefuseHiddenValues(root, sections, HasSetup(config) ? Guarded : [.. Guarded, .. Identities]);
             if (Protections.IsVoter(config))
                 Protections.RefuseIgnored(config, "configuration entry", configuration.AsEnumerable().Where(e => e.Value is [_, ..]));
         }
     }
+
+    private static bool HasSetup(Config config) =>
+        Protections.IsVoter(config) || config.GetStringList("akka.consensus.client.contact-points").Count > 0;
 
     private static void RefuseProduction(IHostEnvironment? host)
     {
@@ -46,9 +50,9 @@ internal static class HostChecks
     }
 
     /// <summary>Compose and similar tools turn a variable that is not set into an empty one, which hides the value of a file.</summary>
-    private static void RefuseHiddenValues(IConfigurationRoot root, IEnumerable<string> sections)
+    private static void RefuseHiddenValues(IConfigurationRoot root, IEnumerable<string> sections, string[] keys)
     {
-        var guarded = sections.Append("akka:consensus").SelectMany(section => Guarded.Select(key => Secrets.Letters(section) + key));
+        var guarded = sections.Append("akka:consensus").SelectMany(section => keys.Select(key => Secrets.Letters(section) + key));
         var empty = root.AsEnumerable().Where(entry => string.IsNullOrEmpty(entry.Value)).Select(entry => entry.Key);
         foreach (var key in empty.Where(key => guarded.Contains(Secrets.Letters(key)) && !root.GetSection(key).GetChildren().Any()))
         {

@@ -135,7 +135,7 @@ public sealed class CallOrderSpec : TestBed
     [InlineData(HoconAddMode.Prepend)]
     public void A_file_that_falls_back_to_Akkas_defaults_should_undo_none_of_our_calls(HoconAddMode mode)
     {
-        Config file = "akka { remote.trusted-selection-paths = [/user/mine], actor.internal-dispatcher.executor = default-executor }";
+        Config file = "akka { remote.trusted-selection-paths = [/user/mine], actor.internal-dispatcher.executor = thread-pool-executor }";
         using var host = TestHost.Build(builder => builder.Services.AddShop(akka => akka.WithConsensus().WithConsensusThreads()
             .WithHardenedSerialization("/user/worker").AddHocon(file.WithFallback(ConfigurationFactory.Default()), mode)));
 
@@ -144,7 +144,7 @@ public sealed class CallOrderSpec : TestBed
         Assert.False(config.GetBoolean("coordinated-shutdown.run-by-clr-shutdown-hook"));
         Assert.Equal(typeof(RefusingSerializer), Type.GetType(config.GetString("actor.serializers.json")));
         Assert.Equal(typeof(ThreadScheduler), Type.GetType(config.GetString("scheduler.implementation")));
-        Assert.Equal("default-executor", config.GetString("actor.internal-dispatcher.executor"));
+        Assert.Equal("thread-pool-executor", config.GetString("actor.internal-dispatcher.executor"));
         Assert.Equal([.. UntrustedMode.SelectionPaths, "/user/worker", "/user/mine"],
             config.GetStringList("remote.trusted-selection-paths"));
     }

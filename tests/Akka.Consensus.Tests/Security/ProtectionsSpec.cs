@@ -90,8 +90,9 @@ public sealed class ProtectionsSpec : TestBed
     [Fact]
     public async Task An_empty_entry_that_hides_no_protection_should_be_accepted()
     {
-        var host = CreateWithSection([("NodeId", "a"), ("GroupKey", ""), ("OperatorSecret", ""), ("AllowPlaintext", "true")],
-            [("OperatorSecret", Secret), ("AllowPlaintext", "")]);
+        var host = CreateWithSection(
+            [("NodeId", "a"), ("GroupKey", ""), ("OperatorSecret", ""), ("AllowPlaintext", "true"), ("Name", "b")],
+            [("Name", ""), ("OperatorSecret", Secret), ("AllowPlaintext", "")]);
 
         await StartHostAsync(host);
 
