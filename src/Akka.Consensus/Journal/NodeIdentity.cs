@@ -51,7 +51,7 @@ internal static class NodeIdentity
     /// <summary>Whether a node with a name has used the folder.</summary>
     public static bool ExistsIn(string folder) => File.Exists(Path.Combine(folder, FileName));
 
-    /// <summary>Refuses to begin anew in one folder while another has this node's journal, which would be lost unnoticed.</summary>
+    /// <summary>Refuses an empty data directory while another one has this node's journal, which would be lost unnoticed.</summary>
     public static void RefuseMove(string name, string from, string to)
     {
         if (!ExistsIn(to) && Read(from) is ({ } id, IsRemoved: false) && NodeName.Of(id) == name && FilesWith(JournalPrefix, from).Any())
