@@ -40,7 +40,7 @@ public sealed class FormerIdSpec : SeatBed
         if (!hasHold)
             keeper.Lose(new JournalException("The test ends this hold."));
 
-        store.DeleteFormer(["role"], NoLogger.Instance);
+        store.DeleteFormerRows(["role"], NoLogger.Instance);
 
         // The first step is queued before this.
         await thread.RunAsync(() => Done.Instance).WaitAsync(Patience);

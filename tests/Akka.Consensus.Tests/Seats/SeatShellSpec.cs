@@ -176,14 +176,13 @@ public sealed class SeatShellSpec : TestBed
     {
         var (former, steps) = await AddRowsOfFormerIdsAsync();
         var opened = new TaskCompletionSource();
-        var firstStep = _faults.DelayAsync<DeleteRows>(delete => delete.Stream.StartsWith(former.Prefix, StringComparison.Ordinal),
-            opened.Task);
+        var firstStep = _faults.DelayAsync<CheckRows>(
+            check => check.Ranges is [{ First: 1 } range] && range.Stream.StartsWith(former.Prefix, StringComparison.Ordinal), opened.Task);
 
         var renewed = await StartAsync();
         await renewed.Consensus.JournalOpened;
-        await firstStep;
 
-        Assert.Single(steps);
+        Assert.Equal(TimeSpan.Zero, (await firstStep).AnsweredAt);
         opened.SetResult();
         await UntilAsync(() => CountRows($"{former.Prefix}%", former.RowBase * 2) == 0);
         AssertSmall(steps);

@@ -26,13 +26,17 @@ internal static class SeatOpening
         foreach (var warning in keeper.Plugins.Warnings)
             log.Warning("{0}", warning);
         if (seat.Generation > 0)
-            store.DeleteFormer(roles, log);
+            store.DeleteFormerSnapshots(roles, log);
         var hasBackup = settings.Seats.RestoreFrom.Length > 0;
         if (hasBackup && keeper.Read(holder => holder.IsFounder))
             await RestoreAsync(system, settings).ConfigureAwait(false);
         else if (hasBackup && keeper.Read(holder => holder.View.Table.Revision is > 0 and < Core.Administration.NewEpoch.RevisionsPerEpoch))
             log.Warning("akka.consensus.seats.restore-from is ignored, because the group exists. Use another akka.consensus.group.");
         await LoadAsync(system, store, roles, RoleActor.PersistenceOf(settings.Group, Core.Role.Learner).Id, log).ConfigureAwait(false);
+
+        // The load uses the same thread, and must not wait for a slow deletion.
+        if (seat.Generation > 0)
+            store.DeleteFormerRows(roles, log);
     }
 
     /// <summary>It does not complete after the hold has ended, because no role may start then.</summary>

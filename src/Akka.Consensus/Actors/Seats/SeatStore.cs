@@ -39,20 +39,28 @@ internal sealed class SeatStore : IJournalStore
 
     public JournalHold Hold => Keeper.Hold;
 
-    /// <summary>
-    /// Deletes what the seat's former ids have left: the snapshots immediately, and the rows in the background. A failure is harmless. The
-    /// roles' own deletions cover both, and the seat's next holder continues with the rows.
-    /// </summary>
+    /// <summary>Deletes the snapshots of the seat's former ids. After a failure, the roles' own deletions cover them.</summary>
     /// <param name="persistenceIds">The ids of all roles.</param>
     /// <param name="log">Gets a failure.</param>
-    public void DeleteFormer(IEnumerable<string> persistenceIds, ILoggingAdapter log)
+    public void DeleteFormerSnapshots(IEnumerable<string> persistenceIds, ILoggingAdapter log)
     {
-        var ids = new Queue<string>(StreamsOf(persistenceIds));
         var isFirstHolder = Keeper.Opened.Result.TakenIn == _seat.CreatedIn;
-        if (isFirstHolder)
-            DeleteFormerSnapshots(ids, log);
-        _table.Thread.Post(() => DeleteFormerRows(ids, log));
+        if (!isFirstHolder)
+            return;
+        try
+        {
+            foreach (var id in StreamsOf(persistenceIds))
+                Keeper.Snapshots.DeleteBelow(_seat.Prefix + id, _seat.SnapshotBase);
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException or ObjectDisposedException)
+        {
+            log.Info("The snapshots of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
+        }
     }
+
+    /// <summary>The same for their rows, in the background. After a failure, the seat's next holder also continues with them.</summary>
+    public void DeleteFormerRows(IEnumerable<string> persistenceIds, ILoggingAdapter log) =>
+        _table.Thread.Post(() => TakeDeletionStep(new Queue<string>(StreamsOf(persistenceIds)), log));
 
     /// <summary>Rule 2: reads the snapshot and all rows, before any role starts. Repeat it while it fails.</summary>
     /// <param name="journal">This store's tables.</param>
@@ -92,21 +100,8 @@ internal sealed class SeatStore : IJournalStore
 
     private static List<string> StreamsOf(IEnumerable<string> ids) => [.. ids.SelectMany(id => (string[])[id, PieceRange.IdOf(id)])];
 
-    private void DeleteFormerSnapshots(IEnumerable<string> ids, ILoggingAdapter log)
-    {
-        try
-        {
-            foreach (var id in ids)
-                Keeper.Snapshots.DeleteBelow(_seat.Prefix + id, _seat.SnapshotBase);
-        }
-        catch (Exception failure) when (failure is IOException or TimeoutException or ObjectDisposedException)
-        {
-            log.Info("The snapshots of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
-        }
-    }
-
     /// <summary>Takes one step, and queues the next behind the roles' reads and writes.</summary>
-    private void DeleteFormerRows(Queue<string> ids, ILoggingAdapter log)
+    private void TakeDeletionStep(Queue<string> ids, ILoggingAdapter log)
     {
         if (ids.Count == 0)
             return;
@@ -128,6 +123,6 @@ internal sealed class SeatStore : IJournalStore
         else if (failure is not ObjectDisposedException)
             log.Info("The rows of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
 
-        void PostNext() => _table.Thread.Post(() => DeleteFormerRows(ids, log));
+        void PostNext() => _table.Thread.Post(() => TakeDeletionStep(ids, log));
     }
 }
