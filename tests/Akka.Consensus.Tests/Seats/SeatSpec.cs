@@ -29,13 +29,19 @@ public abstract class SeatSpec : TestBed
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_first_start_should_notice_whether_the_database_was_empty(bool isEmpty)
+    public async Task A_first_start_should_notice_whether_the_database_was_empty(bool isEmpty)
     {
         if (!isEmpty)
             Execute("CREATE TABLE dishes (id INTEGER)");
         using var plugins = SeatStartSpec.PluginsOf(PluginVoterSpec.Plugins(Provider, Connection));
 
-        plugins.Prepare();
+        // A start repeats the call too. The plugin's first statement in a process takes long, because the runtime compiles much code.
+        await UntilAsync(() => Record.Exception(plugins.Prepare) switch
+        {
+            null => true,
+            TimeoutException => false,
+            var failure => throw failure,
+        });
 
         Assert.Equal(isEmpty && CreatesTables, plugins.FoundEmptyDatabase);
     }
