@@ -24,6 +24,21 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
     }
 
     [Fact]
+    public async Task A_report_should_last_if_another_actor_with_that_id_recovers()
+    {
+        await StoreAsync(Change(1), Change(2), Change(4));
+        Node.Execute($"UPDATE journal SET persistence_id = 'aside-{Id}' WHERE persistence_id = '{Id}' AND sequence_number = 2");
+        await StartAsync(Sum);
+        await BalanceAsync();
+        Node.Execute($"UPDATE journal SET persistence_id = '{Id}' WHERE persistence_id = 'aside-{Id}'");
+
+        Assert.Equal(7, await System.ActorOf(Sum.PropsOf(Id)).Ask<long>("balance", Patience));
+
+        Assert.Matches("lacks the events 2 to 2", Problem);
+        await AssertHealthyAsync(Sum, 7);
+    }
+
+    [Fact]
     public async Task A_replayed_commit_without_its_vote_should_be_reported()
     {
         await StoreAsync(new BranchDecided(new("lost"), Decision.Commit));
@@ -82,6 +97,9 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
             return Problem is not null;
         });
         Assert.Matches("its own persistence id", Problem);
+
+        // Each message that is still queued would report the problem again, during a later test.
+        System.Stop(region);
     }
 
     [Theory]
@@ -115,6 +133,7 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
         theft.EnlistEntity(region, "bob", new Move("a", -100));
 
         Assert.Matches("refuses to start.*vote of entity:one%20id/ada", Assert.IsType<Aborted>(await theft.ExecuteAsync(Patience)).Reason);
+        System.Stop(region);
     }
 
     [Theory]

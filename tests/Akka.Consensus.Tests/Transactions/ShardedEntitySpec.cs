@@ -48,7 +48,7 @@ public sealed class ShardedEntitySpec(TransactionNode node) : IClassFixture<Tran
     {
         var problems = new ParticipantProblems(node.System);
         for (var i = 0; i < 3000; i++)
-            problems.ReportEntity($"entity-{i}", "It failed.", isOver: () => false);
+            problems.ReportEntity($"entity-{i}", ActorRefs.Nobody, "It failed.", isOver: () => false);
 
         Assert.StartsWith("At least 1000 participants", Assert.Single(problems.Degrading.Skip(3)), StringComparison.Ordinal);
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.Actors;
 
@@ -15,7 +16,7 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     private const int MaxLength = 800;
 
     private readonly ConcurrentDictionary<string, bool> _degrades = [];
-    private readonly OrderedDictionary<string, (string Problem, Func<bool> IsOver)> _entities = [];
+    private readonly OrderedDictionary<string, (string Problem, IActorRef Reporter, Func<bool> IsOver)> _entities = [];
     private readonly Lock _gate = new();
 
     /// <summary>The problems that degrade the health check.</summary>
@@ -40,11 +41,11 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     public void Resolve(string problem) => _degrades.TryRemove(problem, out _);
 
     /// <summary>Records the problem of one participant, which logs it by itself. Only the latest participants are kept.</summary>
-    public void ReportEntity(string persistenceId, string problem, Func<bool> isOver)
+    public void ReportEntity(string persistenceId, IActorRef reporter, string problem, Func<bool> isOver)
     {
         lock (_gate)
         {
-            _entities[persistenceId] = (PlainText.Shorten(problem, MaxLength), isOver);
+            _entities[persistenceId] = (PlainText.Shorten(problem, MaxLength), reporter, isOver);
             if (_entities.Count > MaxEntities)
                 _entities.RemoveAt(0);
         }
@@ -54,6 +55,16 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     {
         lock (_gate)
             _entities.Remove(persistenceId);
+    }
+
+    /// <summary>Ends the report of an actor or of its predecessor. Another running actor with that id still has its problem.</summary>
+    public void ResolveOwn(string persistenceId, IActorRef actor)
+    {
+        lock (_gate)
+        {
+            if (_entities.TryGetValue(persistenceId, out var report) && (report.Reporter.Equals(actor) || report.Reporter.HasStopped()))
+                _entities.Remove(persistenceId);
+        }
     }
 
     private List<string> OfEntities()

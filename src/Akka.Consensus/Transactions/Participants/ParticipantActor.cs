@@ -401,7 +401,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         }
         else
         {
-            Problems.ResolveEntity(PersistenceId);
+            Problems.ResolveOwn(PersistenceId, Self);
         }
 
         return result.MayServe;

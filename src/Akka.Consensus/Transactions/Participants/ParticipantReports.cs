@@ -141,7 +141,7 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
         var owner = shard ?? context.Parent;
         var expires = role.StableName is not null && (shard is null || !isPermanent);
         var (failures, failedJournal) = (_failures, isOutage && MovableParticipants.StartsOnDemand(self) ? JournalId : null);
-        Problems.ReportEntity(key, problem, isOver: () => owner.HasStopped()
+        Problems.ReportEntity(key, self, problem, isOver: () => owner.HasStopped()
             || (expires && self.HasStopped() && Clock.Now - since > ProblemLifetime)
             || (failedJournal is not null && failures.HasJournalWorked(failedJournal, since)));
     }
