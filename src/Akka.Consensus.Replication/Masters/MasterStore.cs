@@ -10,8 +10,13 @@ internal sealed class MasterStore(ActorSystem system, string map)
     private readonly string _prefix = $"consensus-map/{map}/";
 
     /// <summary>What is written to a key.</summary>
-    public async Task<MergedValue> GetAsync(string key) =>
-        await _data.GetAsync(new MergedKey(_prefix + key), Dsl.ReadLocal).ConfigureAwait(false) ?? MergedValue.Of(key);
+    public async Task<MergedValue> GetAsync(string key)
+    {
+        // Akka's GetAsync adds a request id, which it does not recognize again with akka.actor.serialize-messages.
+        var id = new MergedKey(_prefix + key);
+        var answer = await _data.Replicator.Ask<IGetResponse>(Dsl.Get(id, Dsl.ReadLocal)).ConfigureAwait(false);
+        return answer is NotFound ? MergedValue.Of(key) : answer.Get(id);
+    }
 
     /// <summary>Changes what is written to a key.</summary>
     /// <returns>The result.</returns>
@@ -34,6 +39,4 @@ internal sealed class MasterStore(ActorSystem system, string map)
     /// <summary>The keys of the map, in no order.</summary>
     public async Task<IEnumerable<string>> ListKeysAsync() => (await _data.GetKeysAsync().ConfigureAwait(false))
         .Where(id => id.StartsWith(_prefix, StringComparison.Ordinal)).Select(id => id[_prefix.Length..]);
-
-    private sealed class MergedKey(string id) : Key<MergedValue>(id);
 }

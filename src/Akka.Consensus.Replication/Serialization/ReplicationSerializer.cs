@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using System.Text;
 using Akka.Actor;
 using Akka.Consensus.Replication.Masters;
 using Akka.Consensus.Replication.State;
@@ -21,6 +22,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     private const string Command = "C1";
     private const string State = "S1";
     private const string Merged = "V1";
+    private const string Key = "K1";
     private const string Request = "A1";
     private const string Reply = "R1";
 
@@ -35,6 +37,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         MapCommand => Command,
         MapState => State,
         MergedValue => Merged,
+        MergedKey => Key,
         AdminRequest => Request,
         AdminReply => Reply,
         _ => throw Unknown(o.GetType().ToString()),
@@ -45,6 +48,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         MapMessage payload => _key is null ? payload.ToByteArray() : _key.Seal(payload.ToByteArray()),
         MapState state => state.Save().ToByteArray(),
         MergedValue merged => merged.Entry.ToByteArray(),
+        MergedKey key => Encoding.UTF8.GetBytes(key.Id),
         IMessage message => message.ToByteArray(),
         _ => throw Unknown(obj.GetType().ToString()),
     };
@@ -67,6 +71,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
                 Command => MapCommand.Parser.ParseFrom(bytes),
                 State => MapState.Restore(SavedMap.Parser.ParseFrom(bytes)),
                 Merged => new MergedValue(MergedEntry.Parser.ParseFrom(bytes)),
+                Key => new MergedKey(Encoding.UTF8.GetString(bytes)),
                 Request => MessageCodec.Read(AdminRequest.Parser, bytes),
                 Reply => AdminReply.Parser.ParseFrom(bytes),
                 _ => throw Unknown(manifest),

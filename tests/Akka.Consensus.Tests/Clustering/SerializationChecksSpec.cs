@@ -5,6 +5,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Replication;
+using Akka.Consensus.Tests.Replication;
 using Akka.Consensus.Transactions;
 using Akka.Event;
 using Akka.Hosting;
@@ -54,8 +55,13 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         Assert.IsType<Committed>(await transaction.ExecuteAsync(Patience));
         Assert.NotEmpty(await new ConsensusCommands(locks).RunAsync("transactions"));
 
-        foreach (var name in Maps)
-            await ReplicatedMaps.Get(system).Get(name).PutAsync("key", new byte[] { 1 }, Patience);
+        foreach (var map in Maps.Select(ReplicatedMaps.Get(system).Get))
+        {
+            await map.PutAsync("key", "first");
+            await map.PutAsync("key", "second");
+            await MapCluster.UntilReadAsync(map, "key", "second");
+        }
+
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 

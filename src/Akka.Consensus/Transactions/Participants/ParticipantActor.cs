@@ -59,7 +59,10 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         if (Role.StableName is not null && interval is not null && Wiring.Settings.PruneEventsAfter is { } retention)
             _lease = new JournalLease(Context, this, retention);
         Snapshots = new CheckpointWriter(this, interval, OwnRecovery, _lease, Reports, _log);
-        OwnJournal = new ParticipantJournal(this, OwnRecovery, Snapshots.Plan, _lease, Reports);
+        OwnJournal = new ParticipantJournal(this, OwnRecovery, Snapshots.Plan, _lease, Reports)
+        {
+            GetsCopies = Context.System.Settings.SerializeAllMessages,
+        };
         _effects = new ParticipantEffects(_timers, _owners, OwnJournal, stored => Store(_owners.Sign(stored)), Send, Expect, Tell);
         if (interval is null)
             SnapshotPluginId = SnapshotStores.None; // the default store fails if it cannot create its folder

@@ -20,8 +20,12 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// <summary>The events up to this number were deleted since the recovery, and no snapshot replaces them.</summary>
     public long DiscardedUpTo { get; set; }
 
+    /// <summary>With <c>akka.actor.serialize-messages</c>, the journal confirms copies, which only their types identify.</summary>
+    public bool GetsCopies { get; init; }
+
     /// <summary>Whether this is the oldest row that is being written, and not one of the application's Persist.</summary>
-    public bool Awaits(object row) => _rows.TryPeek(out var oldest) && ReferenceEquals(oldest, row);
+    public bool Awaits(object row) =>
+        _rows.TryPeek(out var oldest) && (GetsCopies ? oldest.GetType() == row.GetType() : ReferenceEquals(oldest, row));
 
     /// <summary>Runs an action when everything stored before is durable.</summary>
     public void WhenDurable(Action then) => _writes.Run(then);
