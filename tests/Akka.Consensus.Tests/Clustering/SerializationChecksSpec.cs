@@ -6,6 +6,7 @@ using Akka.Consensus.Fencing;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Tests.Replication;
+using Akka.Consensus.Tests.Transactions;
 using Akka.Consensus.Transactions;
 using Akka.Event;
 using Akka.Hosting;
@@ -19,6 +20,14 @@ namespace Akka.Consensus.Tests.Clustering;
 public sealed class SerializationChecksSpec : ClusteredHosts
 {
     private static readonly string[] Maps = ["paxos", "master-slave", "multi-master", "two-phase"];
+
+    private static readonly string Bindings = $$"""
+        akka.actor.serializers.references = "{{typeof(References).AssemblyQualifiedName}}"
+        akka.actor.serialization-bindings {
+          "Akka.Cluster.Cluster, Akka.Cluster" = references
+          "Akka.Persistence.Sql.Journal.Types.WriteFinished, Akka.Persistence.Sql" = references
+        }
+        """;
 
     private IEnumerable<Exception> Failures => Log.Events.OfType<Error>().Select(error => error.Cause)
         .Where(cause => $"{cause}".Contains("Failed to serialize", StringComparison.Ordinal));
@@ -38,6 +47,30 @@ public sealed class SerializationChecksSpec : ClusteredHosts
 
         Assert.False(Failures.Any(), string.Join('\n', Failures.Select(failure => failure.Message).Distinct()));
         await use;
+    }
+
+    [Fact]
+    public async Task An_entity_should_work_if_its_messages_are_serialized()
+    {
+        var node = new TransactionNode { Hocon = $"akka.actor.serialize-messages = on\n{Bindings}" };
+        await node.InitializeAsync();
+        try
+        {
+            var till = node.System.ActorOf(Props.Create<Till>());
+            for (var round = 1; round <= 2; round++)
+            {
+                Assert.IsType<Committed>(await node.Begin(new(), (till, new Move("a", 10))).ExecuteAsync(Patience));
+                Assert.Equal($"{round * 11}", await till.Ask<string>(new PayIn("a", 1), Patience));
+            }
+
+            Assert.Equal("erased", await till.Ask<string>("erase", Patience));
+            await node.CrashAsync(till);
+            Assert.Equal("1", await node.System.ActorOf(Props.Create<Till>()).Ask<string>(new PayIn("a", 1), Patience));
+        }
+        finally
+        {
+            await node.DisposeAsync();
+        }
     }
 
     private static async Task UseAsync(IHost[] hosts)
@@ -70,11 +103,7 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         akka => akka.WithSingleton<Runner>("runner", Props.Create<Runner>()).WithActors((system, _) => ReplicatedMaps.Get(system)),
         $$"""
         akka.actor.{{setting}} = on
-        akka.actor.serializers.references = "{{typeof(References).AssemblyQualifiedName}}"
-        akka.actor.serialization-bindings {
-          "Akka.Cluster.Cluster, Akka.Cluster" = references
-          "Akka.Persistence.Sql.Journal.Types.WriteFinished, Akka.Persistence.Sql" = references
-        }
+        {{Bindings}}
         {{Seed(FirstAddress)}}
         akka.consensus.client.request-timeout = 1m
         {{string.Join('\n', Maps.Select(name => $"akka.consensus.maps.{name}.strategy = {name}"))}}
@@ -90,6 +119,31 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         protected override void Finish(TransactionId id, object operation, Decision decision) => Finished(id);
 
         protected override void OnMessage(object message) => Unhandled(message);
+    }
+
+    private sealed class Till() : TransactionalActor<long>(0)
+    {
+        public override string PersistenceId => "till";
+
+        protected override IEnumerable<string> KeysOf(object operation) => ["balance"];
+
+        protected override Vote Check(long state, object operation, out string? reason)
+        {
+            reason = null;
+            return Vote.Yes;
+        }
+
+        protected override long Apply(long state, object operation) => state + ((Move)operation).Amount;
+
+        protected override long ApplyFormerEvent(long state, object formerEvent) => formerEvent is PayIn pay ? state + pay.Amount : 0;
+
+        protected override void OnMessage(object message) => RunCommand(turn =>
+        {
+            if (message is PayIn pay)
+                turn.Persist(pay, _ => Sender.Tell($"{State}"));
+            else
+                turn.EraseAsync("closed").PipeTo(Sender, success: () => "erased");
+        });
     }
 
     /// <summary>Lets those of Akka's own types pass that fail its checks.</summary>
