@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Xunit;
 
@@ -14,6 +15,8 @@ public sealed class PrunedEventsSpec(PrunedEventsSpec.Pruning pruning) : IClassF
     private static readonly Rules<long> Sum = new(0, (sum, move) => sum + move.Amount, sum => sum);
 
     private TransactionNode Node => pruning.Node;
+
+    private ExtendedActorSystem System => (ExtendedActorSystem)Node.System;
 
     [Fact]
     public async Task Only_old_events_should_be_deleted_although_the_entity_restarts()
@@ -42,12 +45,10 @@ public sealed class PrunedEventsSpec(PrunedEventsSpec.Pruning pruning) : IClassF
     public async Task A_former_instance_should_not_write_in_place_of_a_deleted_event(string id, bool isRunning)
     {
         await AskAsync<string>(id, new Move("a", 1));
-        if (id == "retired")
-            await Node.System.ActorOf(Props.Create<JournalWriterActor>(id)).Ask<string>(new HarmlessGapsSpec.Viewed(), Patience);
 
-        // An actor with a fixed address deletes its events without waiting.
-        var successor = Node.System.ActorOf(Sum.PropsOf(id));
-        await successor.Ask<string>(new Move("a", 1), Patience);
+        // The successor's first row. An event adapter drops that of "retired".
+        object first = id == "retired" ? new HarmlessGapsSpec.Viewed() : new Changed(Operations.Write(System, new Move("a", 0)));
+        await System.ActorOf(Props.Create<JournalWriterActor>(id)).Ask<string>(first, Patience);
         pruning.Time.Advance(Lease / 2);
         if (isRunning)
         {
@@ -55,7 +56,8 @@ public sealed class PrunedEventsSpec(PrunedEventsSpec.Pruning pruning) : IClassF
             await UntilAsync(() => Account.Signals.ContainsKey(id));
         }
 
-        var balance = 2;
+        // An actor with a fixed address deletes its events without waiting.
+        var (successor, balance) = (Node.System.ActorOf(Sum.PropsOf(id)), 1);
         for (; FirstEvent(id) <= 2; balance++)
             await successor.Ask<string>(new Move("a", 1), Patience);
         await Node.CrashAsync(successor);

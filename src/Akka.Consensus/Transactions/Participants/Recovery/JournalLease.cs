@@ -15,10 +15,6 @@ internal sealed class JournalLease
     // An idle instance can miss two reads.
     private const int ReadsPerLease = 4;
 
-    // An event adapter may drop a successor's first rows.
-    private const int RowsPerRead = 1000;
-
-    private readonly ExtendedActorSystem _system;
     private readonly IActorRef _self;
     private readonly Eventsourced _actor;
     private readonly TimeProvider _time;
@@ -29,8 +25,8 @@ internal sealed class JournalLease
 
     public JournalLease(IActorContext context, Eventsourced actor, TimeSpan retention)
     {
-        (_system, _self, _actor) = ((ExtendedActorSystem)context.System, context.Self, actor);
-        _time = _system.Settings.Setup.Get<PruningClockSetup>().Value?.Time ?? TimeProvider.System;
+        (_self, _actor) = (context.Self, actor);
+        _time = context.System.Settings.Setup.Get<PruningClockSetup>().Value?.Time ?? TimeProvider.System;
         Pruning = new JournalPruning(retention);
         _confirmed = Now;
     }
@@ -111,14 +107,16 @@ internal sealed class JournalLease
     {
         ScheduleRead();
         if (Age >= ReadInterval)
-            _ = ReadAsync(_actor.JournalPluginId ?? "", _actor.PersistenceId, _actor.LastSequenceNr + 1, Now);
+            _ = ReadAsync(_actor.Journal, _actor.PersistenceId, _actor.LastSequenceNr + 1, Now);
     }
 
-    private async Task ReadAsync(string plugin, string persistenceId, long next, Moment begun)
+    /// <summary>Reads only the highest number. An event adapter may drop a successor's events, and pruning deletes them.</summary>
+    private async Task ReadAsync(IActorRef journal, string persistenceId, long next, Moment begun)
     {
-        var reading = JournalRangeActor.ReadAsync(_system, plugin, persistenceId, next, next + RowsPerRead);
+        var reading = journal.Ask<object>(reader => new ReplayMessages(next, toSequenceNr: 0, max: 0, persistenceId, reader),
+            JournalRangeActor.Timeout, CancellationToken.None);
         await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the next read is the retry
-        if (reading.IsCompletedSuccessfully && await reading.ConfigureAwait(false) is [])
+        if (reading.IsCompletedSuccessfully && await reading.ConfigureAwait(false) is RecoverySuccess end && end.HighestSequenceNr < next)
             _self.Tell(new Signal(this, begun), ActorRefs.NoSender);
     }
 
