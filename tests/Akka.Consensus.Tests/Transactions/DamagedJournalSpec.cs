@@ -23,13 +23,22 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
         Assert.Matches("lacks the events 2 to 2", Problem);
     }
 
-    [Fact]
-    public async Task A_report_should_last_if_another_actor_with_that_id_recovers()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_report_should_last_if_another_actor_with_that_id_recovers(bool afterAnotherReport)
     {
         await StoreAsync(Change(1), Change(2), Change(4));
         Node.Execute($"UPDATE journal SET persistence_id = 'aside-{Id}' WHERE persistence_id = '{Id}' AND sequence_number = 2");
         await StartAsync(Sum);
         await BalanceAsync();
+        if (afterAnotherReport)
+        {
+            var other = System.ActorOf(Sum.PropsOf(Id));
+            await other.Ask<long>("balance", Patience);
+            await Node.CrashAsync(other);
+        }
+
         Node.Execute($"UPDATE journal SET persistence_id = '{Id}' WHERE persistence_id = 'aside-{Id}'");
 
         Assert.Equal(7, await System.ActorOf(Sum.PropsOf(Id)).Ask<long>("balance", Patience));

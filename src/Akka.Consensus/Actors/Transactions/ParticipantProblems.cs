@@ -16,7 +16,7 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     private const int MaxLength = 800;
 
     private readonly ConcurrentDictionary<string, bool> _degrades = [];
-    private readonly OrderedDictionary<string, (string Problem, IActorRef Reporter, Func<bool> IsOver)> _entities = [];
+    private readonly List<(string Id, IActorRef Reporter, string Problem, Func<bool> IsOver)> _entities = [];
     private readonly Lock _gate = new();
 
     /// <summary>The problems that degrade the health check.</summary>
@@ -45,7 +45,8 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     {
         lock (_gate)
         {
-            _entities[persistenceId] = (PlainText.Shorten(problem, MaxLength), reporter, isOver);
+            ResolveOwn(persistenceId, reporter);
+            _entities.Add((persistenceId, reporter, PlainText.Shorten(problem, MaxLength), isOver));
             if (_entities.Count > MaxEntities)
                 _entities.RemoveAt(0);
         }
@@ -54,28 +55,25 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     public void ResolveEntity(string persistenceId)
     {
         lock (_gate)
-            _entities.Remove(persistenceId);
+            _entities.RemoveAll(report => report.Id == persistenceId);
     }
 
     /// <summary>Ends the report of an actor or of its predecessor. Another running actor with that id still has its problem.</summary>
     public void ResolveOwn(string persistenceId, IActorRef actor)
     {
         lock (_gate)
-        {
-            if (_entities.TryGetValue(persistenceId, out var report) && (report.Reporter.Equals(actor) || report.Reporter.HasStopped()))
-                _entities.Remove(persistenceId);
-        }
+            _entities.RemoveAll(report => report.Id == persistenceId && (report.Reporter.Equals(actor) || report.Reporter.HasStopped()));
     }
 
     private List<string> OfEntities()
     {
         lock (_gate)
         {
-            foreach (var over in _entities.Where(entity => entity.Value.IsOver()).ToList())
-                _entities.Remove(over.Key);
-            List<string> listed = [.. _entities.Values.Take(MaxListed).Select(entity => entity.Problem)];
-            if (_entities.Count > MaxListed)
-                listed.Add($"At least {_entities.Count} participants have problems with their recovery. The log names them.");
+            _entities.RemoveAll(report => report.IsOver());
+            var problems = _entities.DistinctBy(report => report.Id).Select(report => report.Problem).ToList();
+            var listed = problems.Take(MaxListed).ToList();
+            if (problems.Count > MaxListed)
+                listed.Add($"At least {problems.Count} participants have problems with their recovery. The log names them.");
             return listed;
         }
     }
