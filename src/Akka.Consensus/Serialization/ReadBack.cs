@@ -88,6 +88,8 @@ internal static class ReadBack
         { Part: { } part, Copy: { } copy } when part.GetType() != copy.GetType() && HasMeaningfulClass(part) =>
             $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Declare the exact type, or register "
             + "the subclass with the serializer, as with [JsonDerivedType] and a discriminator.",
+        { Field: null, Part: ValueType part, Copy: { } copy } when part.GetType() != copy.GetType() =>
+            $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Make it a property of a record.",
         _ => null,
     };
 

@@ -254,6 +254,19 @@ public sealed class CommandSpec : EntitySpec
         Assert.Equal(101, await NextAsync());
     }
 
+    [Theory]
+    [InlineData(DayOfWeek.Monday, "DayOfWeek in the value is read back as Int64")]
+    [InlineData((short)1, "Int16 in the value is read back as Int64")]
+    [InlineData('a', "Char in the value is read back as String")]
+    public async Task A_bare_value_that_is_read_back_as_another_type_should_be_refused(object value, string problem)
+    {
+        var failure = await RunAsync((counter, _) => counter.Command(turn =>
+            counter.Reply(Record.Exception(() => turn.Persist(value, _ => { }))?.Message ?? "")));
+
+        Assert.Matches($"{problem}.*record", $"{failure}");
+        Assert.Equal((1, 1), (await NextAsync(), Node.CountEvents(Id)));
+    }
+
     [Fact]
     public async Task A_rejection_by_the_journal_should_stop_the_actor_whatever_it_overrides()
     {

@@ -63,8 +63,9 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
             && (usage.MayKeepUnknownFields || !written.Content.Equals(TryGet(() => Operations.Write(system, read))?.Content));
     }
 
-    // A serializer that returns a type with another manifest has converted the operation on purpose.
-    private bool IsConverted(string manifest, object read) => ManifestOf(read) != manifest;
+    // A serializer that returns a type with another manifest has converted the operation on purpose. But Akka's JSON returns a
+    // string or a long for a bare value whose type it has lost, and Akka.Remote has manifests for those.
+    private bool IsConverted(string manifest, object read) => read is not (string or long) && ManifestOf(read) != manifest;
 
     private string ManifestOf(object value) =>
         Akka.Serialization.Serialization.ManifestFor(system.Serialization.FindSerializerFor(value), value);
