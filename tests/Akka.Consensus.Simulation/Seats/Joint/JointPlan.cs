@@ -53,7 +53,7 @@ internal sealed record JointPlan(SeatsPlan Seats, int Voters, GroupSettings Grou
 
         // A former holder does most harm as the only voter, because it needs no other node. Other faults would mostly hide that.
         var duels = FaultRates.None.With(Fault.Isolation, 3 * seats.Wait).With(Fault.NodePause, 3 * seats.Wait)
-            .With(Fault.Doubling, 600_000).With(Fault.LaggingStandby, random.Pick([0, 2]) * seats.Wait)
+            .With(Fault.Doubling, 800_000).With(Fault.LaggingStandby, random.Pick([0, 2]) * seats.Wait)
             .With(Fault.LostStandby, random.Pick([0, 2]) * seats.Wait);
         var faults = request.Changes.Apply(seats.Faults with
         {
