@@ -98,7 +98,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
         var summary = await ConsensusInspector.SummarizeAsync(source).ConfigureAwait(false);
         var activity = await ConsensusInspector.FindActivityAsync(source).ConfigureAwait(false);
         var members = source.Only is null ? await ConsensusMembers.Get(System).ListAsync().ConfigureAwait(false) : null;
-        return new Overview(summary, members?.Members, activity?.Incidents ?? []);
+        return new Overview(summary, members?.Members, activity.Incidents);
     });
 
     private async Task<TransactionsPage> ListTransactionsAsync()

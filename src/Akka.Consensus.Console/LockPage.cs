@@ -48,7 +48,7 @@ internal static class LockPage
             turns.TryAdd(claim.Request, new Turn(Words.Who(claim), now - claim.Age, null, null, "waits"));
         var activity = await ConsensusInspector.FindActivityAsync(source).ConfigureAwait(false);
         return new LockView(details, [.. turns.Values.Where(t => (t.Queued ?? t.Granted) is not null || IsLost(t)).OrderBy(Begin)],
-            [.. activity?.Incidents.Where(i => i.Kind == IncidentKind.LeaderChange) ?? []]);
+            [.. activity.Incidents.Where(i => i.Kind == IncidentKind.LeaderChange)]);
     }
 
     public static Html Draw(Reading<LockView> reading, bool mayAct)

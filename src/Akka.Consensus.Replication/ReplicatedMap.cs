@@ -24,9 +24,6 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
     /// <summary>The settings of the map.</summary>
     protected MapSettings Settings => settings;
 
-    /// <summary>What a removal must pass; null if the strategy itself keeps removals from copies that would misread them.</summary>
-    internal RemovalGate? Removals { get; init; }
-
     /// <summary>Why the map cannot be used; null if it can.</summary>
     internal string? Unusable
     {
@@ -147,10 +144,7 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         var command = new MapCommand { Writes = { writes } };
         command.Reads.AddRange(reads.Select(r => new MapRead { Key = r.Key ?? "", Version = r.Version }));
         MapLimits.Check(command);
-        var limit = LimitOf(timeout);
-        if (Removals is { } gate && command.Writes.Any(w => w.IsRemoval))
-            await gate.PassAsync(Name, limit, cancellationToken).ConfigureAwait(false);
-        return await WriteAsync(command, limit, cancellationToken).ConfigureAwait(false);
+        return await WriteAsync(command, LimitOf(timeout), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Like <see cref="RunAsync"/>, with the result that the application gets.</summary>

@@ -72,12 +72,11 @@ public sealed class ReplicatedMaps : IExtension
         var places = new CopyPlaces(system, consensus, actor);
         if (HasCopies(consensus))
             system.SystemActorOf(CopyOf(settings, consensus.Settings, places), actor);
-        var gate = RemovalGate.Of(system);
         return settings.Strategy switch
         {
-            Strategies.MasterSlave or Strategies.Backups => new PrimaryMap(settings, consensus.Settings, places) { Removals = gate },
-            Strategies.MultiMaster => new MultiMasterMap(settings, consensus.Settings, places) { Removals = gate },
-            _ => new CommitMap(system, settings, consensus.Settings, places) { Removals = gate },
+            Strategies.MasterSlave or Strategies.Backups => new PrimaryMap(settings, consensus.Settings, places),
+            Strategies.MultiMaster => new MultiMasterMap(settings, consensus.Settings, places),
+            _ => new CommitMap(system, settings, consensus.Settings, places),
         };
     }
 

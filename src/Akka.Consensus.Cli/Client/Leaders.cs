@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Cli;
@@ -25,7 +24,7 @@ internal static class Leaders
 
     /// <summary>
     /// Waits, for a limited time, until every voter is a cluster member. Clients connect only through members: if a node were lost earlier,
-    /// a client might find no way in. A new group also needs all voters to reach the current level, which some commands require.
+    /// a client might find no way in.
     /// </summary>
     /// <returns>Whether all are members.</returns>
     public static async Task<bool> WaitForMembersAsync(IReplicatedLocks locks, CancellationToken stop)
@@ -33,8 +32,7 @@ internal static class Leaders
         var watch = Stopwatch.StartNew();
         while (watch.Elapsed < MembersPatience)
         {
-            if (await TryAskAsync(locks, stop) is { Level: >= Versions.Current } status
-                && status.Members.All(m => m.IsMember && m.Reachable))
+            if (await TryAskAsync(locks, stop) is { } status && status.Members.All(m => m.IsMember && m.Reachable))
                 return true;
 
             await Task.Delay(Pause, stop);

@@ -175,7 +175,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             case Drain { IsForwarded: false } drain when leader.Membership.Find(drain.Node) is not null:
                 effects.Send(RoleAddress.Proposer(drain.Node), drain with { IsForwarded = true });
                 break;
-            case ChangeMembers or TransferLeadership or ManageMachine when leader.IsServing:
+            case ChangeMembers or TransferLeadership or ManageMachine when leader.IsServing && !leader.AwaitsFormat:
                 _requests.Add(request, leader.Proposer, effects);
                 break;
             case ChangeMembers or TransferLeadership or ManageMachine:

@@ -64,7 +64,7 @@ internal class Autopilot(Roster roster, GroupSettings settings)
         var learners = present.With(MemberRole.Learner).Where(m => MayPromote(now, m.Id) && monitor.IsCaughtUp(now, m)).ToList();
         if (PlanRemoval(now, present, monitor, learners) is { } removal)
             return new VoterPlan(removal, MemberRole.Leaving);
-        if (!MayDemote(present) || IsGathering(now, present, monitor))
+        if (!ManagesMembers || IsGathering(now, present, monitor))
             return null;
         var lastStop = present.Voters.Max(voter => roster.StopOf(now, voter));
         var voters = present.With(MemberRole.Voter).Select(m => Describe(now, m.Id, AvailabilityOf(now, m, monitor)) with
@@ -176,13 +176,10 @@ internal class Autopilot(Roster roster, GroupSettings settings)
         return staying.Count - voters < settings.MaxLearners || hasAFirstName || isZoneShort;
     }
 
-    /// <summary>Members of format 2 would not let a voter become a learner.</summary>
-    private bool MayDemote(Membership present) => ManagesMembers && present.Level >= Versions.Third;
-
     /// <summary>Replaces a voter that has lost its journal, or has been unresponsive for <c>auto-replace-after</c>.</summary>
     private ImmutableArray<NodeId>? PlanRemoval(TimeSpan now, Membership present, MemberMonitor monitor, List<Member> learners)
     {
-        foreach (var lost in present.With(MemberRole.Voter).Where(voter => MayDemote(present) && monitor.IsStopped(now, voter)))
+        foreach (var lost in present.With(MemberRole.Voter).Where(voter => ManagesMembers && monitor.IsStopped(now, voter)))
         {
             if (learners.Find(learner => Succeeds(learner.Id, lost.Id)) is { } successor)
                 return present.Voters.Replace(lost.Id, successor.Id);

@@ -133,7 +133,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     private Membership? NextStep(TimeSpan now)
     {
         var present = Membership;
-        if (present.Level < Versions.Current && CommonVersion(now) is var common && common > present.Level)
+        if (present.Level < Versions.Current && Math.Max(Versions.Oldest, CommonVersion(now)) is var common && common > present.Level)
             return present with { Level = common };
         if (present.Former.IsEmpty)
             return TryMakeStopSign(now, present) ?? TryRetire(now);
@@ -173,7 +173,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         if (VoterPolicy.KeepsQuorum(present.Voters.Length, voting) && Autopilot.Plan(now, present, monitor) is { } plan
             && TryMakeStopSign(now, present with { Target = plan.Voters }, plan.Dropped) is { } next)
             return next;
-        if (!Autopilot.ManagesMembers || present.Level < Versions.Third)
+        if (!Autopilot.ManagesMembers)
             return null;
         if (Autopilot.Departed(now, present, monitor) is [_, ..] departed)
             return present.Retire(departed);
@@ -200,22 +200,16 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
             : null;
     }
 
-    /// <summary>
-    /// Every entry records the founders' journals, of which later members know nothing. The entry itself is of version 2, which every
-    /// node has that this one talks to. So a change needs no higher level, and a member that died during an upgrade can be replaced.
-    /// </summary>
+    /// <summary>Every entry records the founders' journals, of which later members know nothing.</summary>
     private void Propose(Membership next, Effects effects)
     {
         next = next with
         {
             Revision = Membership.Revision + 1,
-            Level = Math.Max(next.Level, Versions.Second),
+            Index = NextIndex,
             Members = [.. next.Members.Select(m => m with { Journal = m.Journal ?? leader.Proposer.Journals.Find(m.Id)?.Incarnation })],
         };
-        if (next.Level >= Versions.Third)
-            next = next.WithLineage();
-        if (next.Level >= Versions.Fourth)
-            next = next with { Index = NextIndex };
+        next = next.WithLineage();
         var isStopSign = next.Configuration != Membership.Configuration;
         Invariant.Require(isStopSign != next.Voters.SequenceEqual(Membership.Voters), "R1: the voters change exactly at a stop-sign");
         Invariant.Require(!next.Voters.IsEmpty, "R4: a configuration has a voter");

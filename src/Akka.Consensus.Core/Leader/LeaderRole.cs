@@ -65,6 +65,22 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>Returns the Unix time, from which the tokens get their floor; null for no floor.</summary>
     public Func<TimeSpan>? WallClock { private get; set; }
 
+    /// <summary>See <see cref="AwaitsFormat"/>. Lower it only for a log without a <c>Reconfigurer</c>, whose format never rises.</summary>
+    public int OldestFormat { private get; set; } = Versions.Oldest;
+
+    /// <summary>
+    /// Whether the group's format must rise before this node takes commands or operators' requests, or lets its watches propose. That is
+    /// so in a new group with fixed ids, which begins at format 1, and in a group whose data has an old format.
+    /// </summary>
+    /// <remarks>
+    /// The membership comes from chosen entries, and its format never falls. So whatever this node proposes after the wait follows the
+    /// raise in the log, and no proposal needs a check of its own. Entries before the raise, including those of another leader, are
+    /// applied by the rules of their format, which depend only on the log.
+    /// <para>The raise needs only a quorum, because every node that is not refused supports <see cref="Versions.Oldest"/>. Keep-alives and
+    /// queries do not wait: they mean the same in every format. No session expires during the wait.</para>
+    /// </remarks>
+    public bool AwaitsFormat => Membership.IsKnown && Membership.Level < OldestFormat;
+
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;
 
@@ -196,7 +212,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             case ClientMessage ask when proposer.Phase is not Phase.Leading || IsSealed:
                 ForwardOrRedirect(now, ask, effects);
                 break;
-            case ClientCommands ask when handOver.IsUnderWay || AwaitsReset:
+            case ClientCommands ask when handOver.IsUnderWay || AwaitsReset || AwaitsFormat:
                 ForwardOrRedirect(now, ask, effects);
                 break;
             case ClientCommands commands:
@@ -249,7 +265,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         AnswerConfirmed(now, effects);
         Fallback.Tick(now, proposer, effects);
         HandOver(now, effects);
-        if (CanAnswer() && !handOver.IsUnderWay)
+        if (CanAnswer() && !handOver.IsUnderWay && !AwaitsFormat)
         {
             foreach (var watch in watches)
                 watch.Propose(now, settings.ElectionTimeout, requests.Propose);
@@ -287,7 +303,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     private void Reconfigure(TimeSpan now, Membership membership, Effects effects)
     {
         var hasJustBegun = Membership.IsKnown && !membership.Former.IsEmpty;
+        var hasAwaitedFormat = AwaitsFormat;
         Membership = membership;
+        if (hasAwaitedFormat && !AwaitsFormat && proposer.IsEstablished)
+            _waiting.Redirect(self, effects);
         Machines?.Membership = membership;
         proposer.Journals.Add(membership);
         if (!membership.Supersedes(quorum))
@@ -439,8 +458,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     private void Ask(LogIndex at, Query query, bool hasRoom, Effects effects)
     {
-        // A node without a leader learns of no changes. Before format 4, the client's gateway may be unable to read QueriesHeld.
-        var canHold = query.MayWait && HasLeader && Membership.Level >= Versions.Fourth;
+        // A node without a leader learns of no changes.
+        var canHold = query.MayWait && HasLeader;
         if (canHold)
             _heldUnder ??= Leader;
         else if (query.MayWait)
@@ -454,6 +473,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     private void Propose(TimeSpan now, ClientCommands commands, Effects effects)
     {
         Invariant.Require(proposer.Phase is Phase.Leading && !handOver.IsUnderWay, "Only a leader that stays takes commands.");
+        Invariant.Require(!AwaitsFormat, "No command enters the log before the raise of an old format.");
         var isOperators = settings.OperatorSecret.Permits(commands.Operator);
         var taken = 0;
         foreach (var command in commands.Commands)
@@ -485,7 +505,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         knowsLeader &= !(ask.IsForwarded && now < _deferUntil);
         if (knowsLeader)
             _waiting.Clear();
-        else if (election.SuspectsLeader || IsSealed || handOver.IsLeaving || AwaitsReset || now < _deferUntil)
+        else if (election.SuspectsLeader || IsSealed || handOver.IsLeaving || AwaitsReset || AwaitsFormat || now < _deferUntil)
             _waiting.Add(ask.Client);
         if (knowsLeader && !ask.IsForwarded)
             effects.Send(RoleAddress.Proposer(leader), ask with { IsForwarded = true });

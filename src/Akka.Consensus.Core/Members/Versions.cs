@@ -23,6 +23,9 @@ internal static class Versions
     /// <summary>Adds <see cref="RaiseTokens"/>. Groups with seats begin at it, and no other group is raised to it.</summary>
     public const int Fifth = 5;
 
+    /// <summary>The oldest version that a running node may have, and the oldest format in which a leader takes commands.</summary>
+    public const int Oldest = Fourth;
+
     /// <summary>The version of this build for groups on disks.</summary>
     public const int Current = Fourth;
 

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Replica;
 /// The replica polls on the client's behalf when the log grows. Each empty answer gives the query that continues after it, so changes of
 /// other keys do not push a watch out of the history. The client gets one of these ordinary answers. So a late check, or a dropped query,
 /// can delay a change but cannot lose it.
-/// <para>A node holds no query without a leader, or before format 4, and ends all waits when the leader changes. A client that gets an
+/// <para>A node holds no query without a leader, and ends all waits when the leader changes. A client that gets an
 /// empty answer immediately polls.</para>
 /// </remarks>
 internal sealed class HeldQueries(GroupSettings settings)

@@ -33,9 +33,6 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     /// <summary>Skips commands.</summary>
     public SkipCoordinator Skips { get; init; } = new(settings);
 
-    /// <summary>Whether every member understands the entries of format 3.</summary>
-    protected virtual bool HasThirdFormat => Membership.Level >= Versions.Third;
-
     public void Observe(TimeSpan now, Applied applied)
     {
         _applied = LogIndex.Max(_applied, applied.UpTo);
@@ -76,9 +73,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     }
 
     /// <summary>The command to propose: a client's own, or its refusal.</summary>
-    public Command Admit(TimeSpan now, Command command)
+    public virtual Command Admit(TimeSpan now, Command command)
     {
-        if (command is not SessionRequest { Body: ApplyCommand apply } request || !HasThirdFormat)
+        if (command is not SessionRequest { Body: ApplyCommand apply } request)
             return command;
 
         // Before its first check, the learners would call the state machine themselves.
@@ -90,10 +87,8 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
         return refusal is { } reason ? request with { Body = new RefuseCommand(reason) } : command;
     }
 
-    public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
+    public virtual void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
     {
-        if (!HasThirdFormat)
-            return;
         foreach (var machine in _machines.Values)
         {
             machine.KeepMembers(Membership);
@@ -119,8 +114,6 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     public IReply Manage(TimeSpan now, ManageMachine request, Func<Command, bool> propose)
     {
         var (name, number) = (request.Name, request.Number);
-        if (!HasThirdFormat)
-            return new RequestRefused(number, "The group is still starting. Try again when every member has started.");
         if (!_machines.TryGetValue(name, out var machine) && !Registered.Any(known => known.Name == name))
             return new RequestRefused(number, $"There is no state machine '{name}'. Run `akka-consensus state-machines` to list them.");
         if (machine?.Recent(now, Membership) is not { } reports)

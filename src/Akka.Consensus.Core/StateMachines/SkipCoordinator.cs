@@ -61,8 +61,6 @@ internal class SkipCoordinator(GroupSettings settings)
     /// <summary>Enrolls new processes, decides the pending skip, and ends a hold that no skip will follow.</summary>
     public void Proceed(TimeSpan now, MachineTerm term, VoterReports reports, Membership membership, Func<Command, bool> propose)
     {
-        if (membership.Level < Versions.Fourth)
-            return;
         Enroll(now, term, reports, propose);
         if (term.Skip is { } pending)
             Decide(now, term, pending, reports, membership, propose);
@@ -81,8 +79,6 @@ internal class SkipCoordinator(GroupSettings settings)
     {
         if (!reports.OfMembers.Any(r => r.StuckAt == command))
             return $"No member is stuck at log index {command}. Run `akka-consensus state-machines` to see where one is.";
-        if (membership.Level < Versions.Fourth)
-            return $"A command can be skipped safely only if the group had format 4 when the command was sent. {Remedy(command)}";
         foreach (var member in WitnessesOf(membership))
         {
             if (ReportOf(member, reports) is not { } report)

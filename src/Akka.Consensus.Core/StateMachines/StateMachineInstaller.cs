@@ -28,18 +28,10 @@ internal sealed record InstalledStateMachine(string Name) : IWatched
 }
 
 /// <summary>On the leader, installs the state machines that are registered on this node and not yet in the log. Not thread-safe.</summary>
-/// <param name="registered">The state machines.</param>
-/// <param name="lacksThirdFormat">Whether the group's format is below 3; null if the installation is not to wait for that format.</param>
-internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine> registered, Func<bool>? lacksThirdFormat = null)
-    : ILeaderWatch
+internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine> registered) : ILeaderWatch
 {
-    // A new group reaches its format just after its first election, if all members are up. A command before that would be applied with
-    // version 1, in which a map keeps no history.
-    private static readonly TimeSpan WaitForFormat = TimeSpan.FromSeconds(2);
-
     private readonly HashSet<string> _installed = new(StringComparer.Ordinal);
     private readonly HashSet<string> _proposed = new(StringComparer.Ordinal);
-    private TimeSpan _electedAt;
 
     public void Observe(TimeSpan now, Applied applied)
     {
@@ -54,16 +46,10 @@ internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine
         }
     }
 
-    public void Elected(TimeSpan now)
-    {
-        _proposed.Clear();
-        _electedAt = now;
-    }
+    public void Elected(TimeSpan now) => _proposed.Clear();
 
     public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
     {
-        if (now - _electedAt < WaitForFormat && lacksThirdFormat?.Invoke() == true)
-            return;
         foreach (var missing in registered.Where(r => !_installed.Contains(r.Name) && !_proposed.Contains(r.Name)))
         {
             if (!propose(new InstallStateMachine(missing.Name, missing.Kind)))

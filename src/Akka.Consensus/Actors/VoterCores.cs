@@ -47,10 +47,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
         {
             Registered = registered,
         };
-        var installer = new StateMachineInstaller(registered, () => machines.Membership.Level < Versions.Third);
         var role = new LeaderRole(self, quorum, _limits, new BallotLeaderElection(self, quorum, _limits.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),
-            [new SessionMonitor(), new DelayMonitor(), installer, machines],
+            [new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(registered), machines],
             new HandOver(_limits), new ReadIndexQueue(_limits))
         {
             WallClock = WallClock,

@@ -1,5 +1,4 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Client;
@@ -24,14 +23,6 @@ internal static class MachineReading
         status.Of(status.Node).FirstOrDefault(r => r.IsCatchingUp) is { } behind
             ? $"The state machine '{Printable.Text(behind.Name)}' is still catching up after the node's start."
             : null;
-
-    /// <summary>
-    /// Why the group does not have format 3 yet, if it will without an upgrade of the answering node; else null. A new group begins with an
-    /// earlier format. Only releases that know format 3 report their health.
-    /// </summary>
-    public static string? FindPendingFormat(this StatusAnswer status) => status is { Level: < Versions.Third, Health: not null }
-        ? "The group is still starting or upgrading. Try again. If this persists, start every member with the current release."
-        : null;
 
     /// <summary>A warning for each state machine that is near its limit on the answering node.</summary>
     public static List<string> Warnings(this StatusAnswer status) =>

@@ -29,16 +29,12 @@ public sealed class ConsensusInspector
         ReadAsync(SummarizeAsync, cancellationToken);
 
     /// <summary>The locks with waiters, and the root blockers. The cost follows their number, and not that of all locks.</summary>
-    /// <exception cref="OperationRefusedException">A voter has not been upgraded yet.</exception>
     public Task<Reading<Contention>> GetContentionAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(async source => await FindContentionAsync(source).ConfigureAwait(false)
-            ?? throw await ExplainFormatAsync(source).ConfigureAwait(false), cancellationToken);
+        ReadAsync(FindContentionAsync, cancellationToken);
 
     /// <summary>The counts by prefix of the last minutes, and the latest deadlocks, losses and changes of leader.</summary>
-    /// <exception cref="OperationRefusedException">A voter has not been upgraded yet.</exception>
     public Task<Reading<LockActivity>> GetActivityAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(async source => await FindActivityAsync(source).ConfigureAwait(false)
-            ?? throw await ExplainFormatAsync(source).ConfigureAwait(false), cancellationToken);
+        ReadAsync(FindActivityAsync, cancellationToken);
 
     internal static async Task<GroupSummary> SummarizeAsync(Source source)
     {
@@ -68,10 +64,8 @@ public sealed class ConsensusInspector
         };
     }
 
-    internal static async Task<LockActivity?> FindActivityAsync(Source source)
+    internal static async Task<LockActivity> FindActivityAsync(Source source)
     {
-        if (source.Status.Level < Versions.Third)
-            return null;
         var answer = await source.AskAsync<ActivityAnswer>(id => new ActivityQuery(default, id, IsLinearizable: true))
             .ConfigureAwait(false);
         var now = source.Now;
@@ -115,10 +109,8 @@ public sealed class ConsensusInspector
         return new Reading<T>(await read(source).ConfigureAwait(false), source.Now, IsConfirmed: false, source.Status.AnsweredBy);
     }
 
-    private static async Task<Contention?> FindContentionAsync(Source source)
+    private static async Task<Contention> FindContentionAsync(Source source)
     {
-        if (source.Status.Level < Versions.Third)
-            return null;
         var answer = await source.AskAsync<ContentionAnswer>(id => new ContentionQuery(default, id, IsLinearizable: true))
             .ConfigureAwait(false);
         List<ContendedLock> locks =
@@ -130,15 +122,6 @@ public sealed class ConsensusInspector
         // A node that has started from a snapshot does not know which waiters are standbys. At these locks all are.
         var standbys = locks.RemoveAll(l => ElectionName.IsReserved(l.Name) || ClusterLocks.NamesMember(l.Name));
         return new Contention(RootBlockers.Of(locks), locks, answer.Count - standbys);
-    }
-
-    private static async Task<Exception> ExplainFormatAsync(Source source)
-    {
-        // The format may have risen since the status of this reading.
-        var status = await source.Locks.Client.StatusAsync(timeout: null, source.Cancellation).ConfigureAwait(false);
-        return (status with { Level = source.Status.Level }).FindPendingFormat() is { } pending
-            ? new ConsensusUnavailableException(pending)
-            : new OperationRefusedException("The group does not use format 3 yet. Upgrade all members.");
     }
 
     /// <summary>Where the queries of one reading go.</summary>

@@ -62,8 +62,6 @@ internal sealed class RefusalRetries(SessionClient session, MachineAddress machi
 
     private string? FindPending(StatusAnswer status, Refusal reason)
     {
-        if (status.FindPendingFormat() is { } format)
-            return format;
         return reason == Refusal.Version && status.Voters.All(MayHaveVersion)
             ? $"Version {machine.Version} takes effect when every voter has reported it. Try again."
             : null;

@@ -1,72 +1,68 @@
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Tests.Leader;
+using Akka.Consensus.Simulation.Tables;
 using Xunit;
 using static Akka.Consensus.Core.Tests.Members.ChangingGroup;
 
 namespace Akka.Consensus.Core.Tests.Members;
 
-/// <summary>When the level rises, and how members change in a group of two versions.</summary>
+/// <summary>When the format rises, and what waits for that.</summary>
 public sealed class LevelSpec
 {
+    private static readonly NodeId Self = LeaderRoleOfThree.Members[0];
+
     [Theory]
-    [InlineData(1, 3, 3, 3)]
-    [InlineData(1, 2, 3, 2)]
-    [InlineData(2, 3, 3, 3)]
-    [InlineData(2, 4, 4, 4)]
-    [InlineData(2, 3, 4, 3)]
-    [InlineData(3, 4, 4, 4)]
-    [InlineData(3, 3, 4, null)]
-    [InlineData(3, 4, 3, null)]
-    [InlineData(3, Versions.Current + 1, Versions.Current + 1, Versions.Current)]
-    [InlineData(2, 2, 3, null)]
-    [InlineData(2, 3, 2, null)]
-    [InlineData(2, null, 3, null)]
-    [InlineData(2, 3, null, null)]
-    public void The_level_should_rise_to_the_version_that_every_member_is_known_to_have(int level, int? voter, int? learner, int? raised)
+    [InlineData(Versions.First)]
+    [InlineData(Versions.Second)]
+    [InlineData(Versions.Third)]
+    public void An_old_format_should_rise_without_waiting_for_unreachable_members(int level)
     {
         var group = new ChangingGroup(At(level, "d"));
         group.Voters.Remove("c");
-        if (voter is { } ofVoter)
-            group.Voters["c"] = ofVoter;
-        if (learner is { } ofLearner)
-            group.Others["d"] = Report(ofLearner, isMember: true);
 
-        group.Run();
+        group.Run(ticks: 1);
 
-        Assert.Equal(raised, group.Proposed?.Level);
+        Assert.Equal((Versions.Oldest, LogIndex.Zero.Next), (group.Proposed?.Level, group.Proposed?.Index));
+        Assert.NotEqual(0, group.Proposed?.Lineage);
     }
 
     [Fact]
-    public void A_change_should_not_raise_the_level_under_an_old_voter()
+    public void The_format_should_not_rise_above_that_of_the_leader()
     {
-        var group = new ChangingGroup(At(Versions.Second)) { Voters = { ["c"] = 2 }, Others = { ["d"] = Report(3) } };
-
-        Assert.Null(group.Run(Change(voters: "d")));
-
-        Assert.Equal((2, 4), (group.Proposed?.Level, group.Proposed?.Members.Length));
-    }
-
-    [Fact]
-    public void A_begun_change_should_go_on_beside_an_old_voter()
-    {
-        var planned = Change(voters: "d").Begin(At(Versions.Second, "d"), LogIndex.Zero, _ => Incarnation);
-        var group = new ChangingGroup(planned) { Voters = { ["c"] = 2 }, Others = { ["d"] = Report(3, isMember: true) } };
+        var group = new ChangingGroup(At(Versions.Current)) { Voters = { ["b"] = Versions.Current + 1, ["c"] = Versions.Current + 1 } };
 
         group.Run();
 
-        Assert.Equal((2, 4), (group.Proposed?.Level, group.Proposed?.Voters.Length));
+        Assert.Null(group.Proposed);
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void A_voter_that_died_during_an_upgrade_should_be_replaceable(int level)
+    [InlineData(Versions.First)]
+    [InlineData(Versions.Third)]
+    public void Only_the_raise_should_enter_the_log_of_an_old_format(int level)
     {
-        var group = new ChangingGroup(At(level)) { Others = { ["d"] = Report(3) } };
-        group.Voters.Remove("c");
+        var (settings, client) = (new GroupSettings(), RoleAddress.Client(LeaderRoleOfThree.Client));
+        var node = new LeaderRoleOfThree(settings, new StateMachineInstaller(Chain.Registered));
+        var role = new AdministeredLeader(Self, settings, node.Role, new Reconfigurer(Self, node.Role, settings));
+        var effects = new Effects();
+        node.Receive(RoleAddress.Acceptor(Self), new VotingStatus(IsAdmitted: true) { Membership = At(level) });
+        node.Establish();
+        node.Receive(RoleAddress.Learner(Self), new Applied(LogIndex.Zero, IsWhole: true, []));
 
-        Assert.Null(group.Run(Change(voters: "d", removed: "c")));
+        Assert.Equal(new Unavailable(null), Assert.Single(node.Ask(LeaderRoleOfThree.Request(1))).Message);
+        role.Receive(node.Now, client, new ChangeMembers(LeaderRoleOfThree.Client, 1, Change(removed: "c")), effects);
+        Assert.Equal(new Unavailable(null), Assert.Single(effects.Items).Message);
+        role.Tick(node.Now, effects);
+        var raise = Assert.IsType<Reconfigure>(Assert.Single(Entries(effects.Items)));
 
-        Assert.Equal((2, "a b d"), (group.Proposed?.Level, string.Join(' ', group.Proposed?.Target ?? [])));
+        var sent = node.Receive(RoleAddress.Acceptor(Self), new VotingStatus(IsAdmitted: true) { Membership = raise.Next });
+        Assert.Equal(new Unavailable(Self), Assert.Single(sent).Message);
+        node.Ask(LeaderRoleOfThree.Request(1));
+        node.Tick();
+        Assert.Equal(2 + Chain.Registered.Count, node.Role.Requests.Count);
     }
 
     [Fact]
@@ -78,6 +74,8 @@ public sealed class LevelSpec
         Assert.Null(group.Proposed);
     }
 
-    private static MemberReport Report(int version, bool isMember = false) =>
-        new(Incarnation, LogIndex.Zero, isMember) { Version = version };
+    private static MemberReport Report(int version) => new(Incarnation, LogIndex.Zero, IsMember: false) { Version = version };
+
+    private static IEnumerable<Command> Entries(IEnumerable<Effect> effects) =>
+        effects.Select(effect => effect.Message).OfType<Accept>().SelectMany(accept => accept.Entries).Distinct();
 }

@@ -14,7 +14,7 @@ namespace Akka.Consensus.Core.Tests.Members;
 public sealed class OperatorSpec
 {
     private static readonly NodeId[] Members = LeaderRoleOfThree.Members;
-    private static readonly Membership Founded = Membership.Founded(Members);
+    private static readonly Membership Founded = Membership.Founded(Members) with { Level = Versions.Current };
     private static readonly Ballot Leader = new(7, Members[1]);
 
     private readonly LeaderRoleOfThree _node = new();

@@ -24,13 +24,13 @@ internal sealed class MachineGroup
     private TimeSpan _now;
     private long _numbers;
 
-    public MachineGroup(int level = Versions.Fourth, GroupSettings? settings = null)
+    public MachineGroup(GroupSettings? settings = null)
     {
         Settings = settings ?? new GroupSettings();
         var founded = Membership.Founded([.. "abcd".Select(id => new NodeId($"{id}"))]);
         _membership = founded with
         {
-            Level = level,
+            Level = Versions.Current,
             Revision = 1,
             Index = new LogIndex(2),
             Members = founded.Members.SetItem(3, founded.Members[3] with { Role = MemberRole.Learner }),

@@ -10,12 +10,10 @@ namespace Akka.Consensus.Core.Tests.StateMachines;
 /// <summary>What the members report about a state machine.</summary>
 public sealed class MachineReportsSpec
 {
-    [Theory]
-    [InlineData(Versions.Third)]
-    [InlineData(Versions.Fourth)]
-    public void A_learner_that_differs_should_be_listed_and_stop_answering(int level)
+    [Fact]
+    public void A_learner_that_differs_should_be_listed_and_stop_answering()
     {
-        var group = new MachineGroup(level);
+        var group = new MachineGroup();
         group.Learner.Fee = 7;
         group.Add(1);
         group.Pass(seconds: 5);
@@ -29,12 +27,10 @@ public sealed class MachineReportsSpec
         Assert.Single(group.Answers.Distinct());
     }
 
-    [Theory]
-    [InlineData(Versions.Third)]
-    [InlineData(Versions.Fourth)]
-    public void A_restarted_node_should_be_catching_up_until_it_has_applied_the_earlier_commands_once(int level)
+    [Fact]
+    public void A_restarted_node_should_be_catching_up_until_it_has_applied_the_earlier_commands_once()
     {
-        var group = new MachineGroup(level);
+        var group = new MachineGroup();
         var node = group.Nodes[1];
         group.Add(1);
         node.Start();

@@ -81,15 +81,6 @@ public sealed class SkipSpec
     }
 
     [Fact]
-    public void A_skip_should_be_refused_before_format_4()
-    {
-        var group = new MachineGroup(Versions.Third);
-
-        AssertRefused("format 4", group.Skip(Poison(group)));
-        Assert.DoesNotContain(group.Log, entry => entry is EnrollInstance or HoldCommand or SkipCommand);
-    }
-
-    [Fact]
     public void A_skip_should_be_given_up_if_a_member_answers_before_it_reads_the_hold()
     {
         var command = Poison(_group);

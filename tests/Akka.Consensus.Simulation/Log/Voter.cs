@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.StateMachines;
@@ -17,9 +18,16 @@ internal sealed class Voter
         var (quorum, settings, cores) = (cluster.Quorum, cluster.Plan.Group, cluster.Cores);
         Acceptor = cluster.Group.Add(node, RoleAddress.Acceptor(Id),
             () => cores.NewAcceptor(Id, quorum, settings, (long)cluster.World.Random.Next()));
-        Proposer = cluster.Group.Add(node, RoleAddress.Proposer(Id),
-            () => cores.NewLeaderRole(Id, quorum, settings, cores.NewProposer(Id, quorum, settings),
-                [new StateMachineInstaller(cluster.Deployment?.RegisteredOn(node) ?? []), new TimedSupervisor(cluster, Id)]));
+        Proposer = cluster.Group.Add(node, RoleAddress.Proposer(Id), () =>
+        {
+            var leader = cores.NewLeaderRole(Id, quorum, settings, cores.NewProposer(Id, quorum, settings),
+            [
+                new StateMachineInstaller(cluster.Deployment?.RegisteredOn(node) ?? []),
+                new Format2Supervisor(Id, settings, isOver: () => cluster.World.Schedule.Now >= cluster.Plan.ThirdFormatFrom),
+            ]);
+            leader.OldestFormat = Versions.First;
+            return leader;
+        });
         Learner = cluster.Group.Add(node, RoleAddress.Learner(Id), () =>
         {
             var table = cores.NewTable(cluster.Plan.Limits, new NodeMachines(cluster.Deployment?.RegisteredOn(node) ?? [], settings));
@@ -50,10 +58,4 @@ internal sealed class Voter
 
     /// <summary>Asks the node to stop. It hands over its leadership first.</summary>
     public void Leave() => Node.Run(() => Proposer.Call<LeaderRole>((core, now, effects) => core.Leave(now, effects)));
-
-    /// <summary>This log has no entries that raise its level, so the plan says when it has format 3.</summary>
-    private sealed class TimedSupervisor(LogCluster cluster, NodeId self) : MachineSupervisor(self, cluster.Plan.Group, locale: "")
-    {
-        protected override bool HasThirdFormat => cluster.World.Schedule.Now >= cluster.Plan.ThirdFormatFrom;
-    }
 }

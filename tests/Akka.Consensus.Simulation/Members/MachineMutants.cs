@@ -10,12 +10,8 @@ namespace Akka.Consensus.Simulation.Members;
 /// <summary>The learner goes on calling the state machines itself, as in format 2.</summary>
 internal sealed class MachinesInTheLearner : MembersCores
 {
-    public override MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) => new Wrong(self, settings);
-
-    private sealed class Wrong(NodeId self, GroupSettings settings) : MachineSupervisor(self, settings, "")
-    {
-        protected override bool HasThirdFormat => false;
-    }
+    public override MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) =>
+        new Format2Supervisor(self, settings, isOver: () => false);
 }
 
 /// <summary>A leader admits commands however far behind their state machine is.</summary>

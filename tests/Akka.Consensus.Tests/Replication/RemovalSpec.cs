@@ -76,22 +76,6 @@ public sealed class RemovalSpec(AllMaps cluster)
         Assert.IsType<Aborted>(await transaction.CommitAsync(Patience));
     }
 
-    [Fact(DisplayName = "A removal should be held back while a voter may run a release that would misread it")]
-    public async Task A_removal_should_wait_for_the_upgrade()
-    {
-        var old = new StatusAnswer(1, new NodeId("node-1"), Ballot.Zero, IsLeaderHeard: true, []) { Level = 2 };
-        var levels = new Queue<StatusAnswer>([old with { Health = MemberHealth.Healthy }, old, old, old with { Level = 3 }]);
-        var gate = new RemovalGate((_, _) => Task.FromResult(levels.Dequeue()));
-
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => gate.PassAsync("stock", TimeSpan.Zero, default));
-        var refused = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => gate.PassAsync("stock", TimeSpan.Zero, default));
-        await gate.PassAsync("stock", Patience, default);
-        await gate.PassAsync("stock", Patience, default);
-
-        Assert.Contains("every voter is upgraded", refused.Message, StringComparison.Ordinal);
-        Assert.Empty(levels);
-    }
-
     [Theory(DisplayName = "Another strategy should refuse what only Paxos has, and say so")]
     [InlineData("master-slave")]
     [InlineData("multi-master")]

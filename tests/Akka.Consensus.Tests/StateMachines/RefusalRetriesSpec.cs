@@ -11,13 +11,8 @@ public sealed class RefusalRetriesSpec
     private static readonly NodeId First = new("a");
     private static readonly NodeId Second = new("b");
 
-    [Theory]
-    [InlineData(2, true, true)]
-    [InlineData(2, false, false)]
-    [InlineData(4, true, false)]
-    public Task A_missing_state_machine_should_be_pending_while_a_current_release_has_an_earlier_format(int format, bool isCurrent,
-        bool isPending) =>
-        ExpectAsync(isPending, Refusal.NotInstalled, Status() with { Level = format, Health = isCurrent ? MemberHealth.Healthy : null });
+    [Fact]
+    public Task A_missing_state_machine_should_not_be_pending() => ExpectAsync(isPending: false, Refusal.NotInstalled, Status());
 
     [Theory]
     [InlineData(2, true, true)]
@@ -33,10 +28,7 @@ public sealed class RefusalRetriesSpec
     private static MachineReport Report(NodeId node, int version) => new(node, "sum", StateMachineCondition.Running) { Version = version };
 
     private static StatusAnswer Status(bool isSecondUp = true) => new(1, First, Ballot.Zero, IsLeaderHeard: true,
-        [new(First, IsHeard: true, null, IsMember: true), new(Second, isSecondUp, null, IsMember: true)])
-    {
-        Level = 4,
-    };
+        [new(First, IsHeard: true, null, IsMember: true), new(Second, isSecondUp, null, IsMember: true)]);
 
     private static async Task ExpectAsync(bool isPending, Refusal reason, StatusAnswer status)
     {
