@@ -14,7 +14,6 @@ internal abstract record Query(ClientId Client, long Id, bool IsLinearizable) : 
 
     /// <summary>
     /// For a query for changes: whether the node may hold it while there are none. If it does, it sends <see cref="QueriesHeld"/>.
-    /// Release 0.3 ignores this, and answers immediately.
     /// </summary>
     public bool MayWait { get; init; }
 
@@ -63,8 +62,8 @@ internal sealed record StatusQuery(ClientId Client, long Id) : ClientMessage(Cli
 /// <param name="IsMember">Whether the voter is a member of the cluster. Only the shell can tell.</param>
 internal sealed record VoterStatus(NodeId Node, bool IsHeard, string? Location, bool IsMember)
 {
-    /// <summary>The voter's health; null from a release that does not report it.</summary>
-    public MemberHealth? Health { get; init; }
+    /// <summary>The voter's health.</summary>
+    public MemberHealth Health { get; init; }
 
     /// <summary>The voter's failure domain; empty if it is not known.</summary>
     public string Zone { get; init; } = "";
@@ -80,8 +79,8 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
     /// <summary>The newest version whose formats the members may write.</summary>
     public int Level { get; init; } = 1;
 
-    /// <summary>The health of the answering node, which need not be a voter; null from a release that does not report it.</summary>
-    public MemberHealth? Health { get; init; }
+    /// <summary>The health of the answering node, which need not be a voter.</summary>
+    public MemberHealth Health { get; init; }
 
     /// <summary>
     /// The state machines on the voters and on the answering node, as far as they fit into the message. Those of the answering node that
@@ -101,6 +100,6 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
     /// <summary>That the seats' database is unavailable, or has lost rows; null for neither. Only the shell can tell.</summary>
     public string? DatabaseProblem { get; init; }
 
-    /// <summary>The name of the group; empty from a release that does not report it. Only the shell can tell.</summary>
+    /// <summary>The name of the group. Only the shell can tell.</summary>
     public string Group { get; init; } = "";
 }

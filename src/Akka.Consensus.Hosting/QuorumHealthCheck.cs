@@ -66,7 +66,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
     /// <summary>The result for a node whose group has a quorum.</summary>
     internal static HealthCheckResult Judge(StatusAnswer status)
     {
-        var (health, tolerated) = (status.OwnHealth(), status.ToleratedFailures());
+        var (health, tolerated) = (status.Health, status.ToleratedFailures());
 
         // A rollout that went on now could leave no voter that serves this state machine.
         if (health == MemberHealth.Healthy && status.FindCatchingUp() is { } behind)
@@ -89,7 +89,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         var begun = Stopwatch.GetTimestamp();
         while (await gateway.TryGetStatusAsync(patience, cancellation).ConfigureAwait(false) is { } status)
         {
-            var (health, waited) = (status.OwnHealth(), Stopwatch.GetElapsedTime(begun));
+            var (health, waited) = (status.Health, Stopwatch.GetElapsedTime(begun));
             if (health == MemberHealth.Healthy || waited >= patience || waited >= settings.Limits.ElectionTimeout / 2)
                 return Judge(status);
             await Task.Delay(Pause, cancellation).ConfigureAwait(false);

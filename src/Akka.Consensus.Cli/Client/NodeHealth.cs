@@ -78,7 +78,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         if (await gateway.TryGetStatusAsync(Step, stop) is not { } status)
             return null;
         var (node, leader) = (status.Node.Value, status.IsLeaderHeard ? status.Leader.Node.Value : null);
-        var (health, tolerated) = (status.OwnHealth(), status.ToleratedFailures());
+        var (health, tolerated) = (status.Health, status.ToleratedFailures());
         if (health is MemberHealth.NotAdmitted or MemberHealth.NotVoting or MemberHealth.NotApplying)
             return Ill(HealthReading.Fault(health), ExitCodes.Failure);
 
@@ -114,8 +114,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         if (status.ForeignMembers.Count > 0)
             return Ill($"The node {does} and serves locks.", ExitCodes.Failure) with { IsDegraded = true };
 
-        var doubt = status.Health is null ? " (unconfirmed, because this node's release does not check the votes)" : "";
-        return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads{doubt}.", ExitCodes.Success);
+        return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads.", ExitCodes.Success);
 
         NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", exitCode);
 

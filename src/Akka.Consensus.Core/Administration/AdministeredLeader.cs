@@ -100,7 +100,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         if (Roster.StoppingSince is null)
             return;
         if (Roster.Find(now, self) is { } own)
-            Vote.Receive(now, self, reconfigurer.Advise(now, new Greeting(self, own)));
+            Vote.Receive(self, reconfigurer.Advise(now, new Greeting(self, own)));
         StopAdvice = Vote.StateAt(now);
     }
 
@@ -118,7 +118,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             case Hello hello:
                 Roster.Receive(now, from.Node, hello, effects, () => reconfigurer.Advise(now, new Greeting(from.Node, hello)));
                 if (hello.IsReply)
-                    Vote.Receive(now, from.Node, hello.Advice);
+                    Vote.Receive(from.Node, hello.Advice);
 
                 // It may never have read the entry that added it, and so does not follow the log up to its removal.
                 if (leader.Membership.Retired.Contains(from.Node))
@@ -133,9 +133,6 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
                 break;
             case SnapshotFailed:
                 _health.CannotSnapshotUntil = now + settings.ElectionTimeout;
-                break;
-            case WriteFailed failed:
-                _health.FailsUntil = Deadline.After(now, failed.RetriedWithin);
                 break;
             case LearnerStarted:
                 _health.IsHalted = false;

@@ -157,7 +157,7 @@ internal class Autopilot(Roster roster, GroupSettings settings)
     /// <summary>Whether a node should be a member. Each learner costs the voters a copy of all their traffic.</summary>
     protected virtual bool IsNeeded(TimeSpan now, NodeId node, List<NodeId> added, Membership present, MemberMonitor monitor)
     {
-        if (roster.Find(now, node) is { CanStandBy: false } || present.Members.Any(m => NodeName.Of(m.Id) == NodeName.Of(node)))
+        if (present.Members.Any(m => NodeName.Of(m.Id) == NodeName.Of(node)))
             return true;
 
         // A stopping voter cannot wait until the members that have just left count as stopped.

@@ -26,9 +26,6 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     /// <summary>Whether this node's learner has said that it cannot go on.</summary>
     public bool IsHalted { get; set; }
 
-    /// <summary>Until when this node's acceptor may still be unable to write. It counts only if the leader judges nobody.</summary>
-    public TimeSpan FailsUntil { get; set; } = TimeSpan.MinValue;
-
     /// <summary>Until when the learner's word counts that it cannot take a snapshot.</summary>
     public TimeSpan CannotSnapshotUntil { get; set; } = TimeSpan.MinValue;
 
@@ -62,7 +59,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
         var status = leader.Status(now, id);
         var verdicts = leader.IsServing ? Verdicts(now)
             : !status.IsLeaderHeard || status.Leader.Node == self ? []
-            : leader.Election.HealthReportOf(status.Leader.Node)?.Verdicts;
+            : leader.Election.HealthReportOf(status.Leader.Node)?.Verdicts ?? [];
         return status with
         {
             Health = HealthOf(self, isHeard: true),
@@ -88,27 +85,18 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
             // It has not replaced its predecessor yet. A rollout that went on now would take a second voter away.
             if (node == self && leader.Membership.Members.Any(m => m.Role != MemberRole.Learner && NodeName.AreNamesakes(m.Id, self)))
                 return MemberHealth.NotVoting;
-            if (node == self && members.Autopilot.AwaitsReplacement(self, !_wasReady, leader.Membership, verdicts ?? []))
+            if (node == self && members.Autopilot.AwaitsReplacement(self, !_wasReady, leader.Membership, verdicts))
                 return MemberHealth.NotVoting;
-            if (node == self && verdicts is null && now < FailsUntil)
-                return MemberHealth.NotVoting;
-            return verdicts?.FirstOrDefault(v => v.Member == node)?.Health ?? WithoutVerdict(isHeard, hasOlderLeader: verdicts is null);
+            return verdicts.FirstOrDefault(v => v.Member == node)?.Health ?? (isHeard ? MemberHealth.Unknown : MemberHealth.Silent);
         }
     }
-
-    /// <summary>
-    /// The health of a member that no leader has judged. A leader of an earlier release judges nobody. During a rolling upgrade, the rule
-    /// of that release holds: a member that answers is healthy.
-    /// </summary>
-    public static MemberHealth WithoutVerdict(bool isHeard, bool hasOlderLeader) =>
-        !isHeard ? MemberHealth.Silent : hasOlderLeader ? MemberHealth.Healthy : MemberHealth.Unknown;
 
     /// <summary>How many more voters may fail while a majority of them stays healthy.</summary>
     public static int ToleratedFailures(IReadOnlyCollection<MemberHealth> voters) =>
         Math.Max(0, voters.Count(health => health == MemberHealth.Healthy) - (voters.Count / 2) - 1);
 
     private List<HealthVerdict> Verdicts(TimeSpan now) =>
-        [.. Describe(now, number: 0).Progress.Select(member => new HealthVerdict(member.Id, member.Health!.Value))];
+        [.. Describe(now, number: 0).Progress.Select(member => new HealthVerdict(member.Id, member.Health))];
 
     private MemberHealth Judge(TimeSpan now, Member member, MemberProgress known)
     {

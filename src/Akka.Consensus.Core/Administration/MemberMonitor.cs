@@ -125,19 +125,11 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         : member.Role == MemberRole.Voter ? leader.Election.VersionOf(member.Id)
         : ReportOf(now, member.Id)?.Version;
 
-    /// <summary>A member's version of the product; empty if it is silent. Releases 0.1 to 0.3 are known by their formats.</summary>
-    public string ReleaseOf(TimeSpan now, Member member)
-    {
-        var reported = member.Id == Ballot.Node ? settings.Release
-            : member.Role == MemberRole.Voter ? leader.Election.HealthReportOf(member.Id)?.Release
-            : ReportOf(now, member.Id)?.Release;
-        return VersionOf(now, member) switch
-        {
-            null => "",
-            < Versions.Fourth and var format => $"0.{format}",
-            _ => reported ?? "",
-        };
-    }
+    /// <summary>A member's version of the product; empty if it is silent.</summary>
+    public string ReleaseOf(TimeSpan now, Member member) => !ProgressOf(now, member).IsHeard ? ""
+        : member.Id == Ballot.Node ? settings.Release
+        : member.Role == MemberRole.Voter ? leader.Election.HealthReportOf(member.Id)?.Release ?? ""
+        : ReportOf(now, member.Id)?.Release ?? "";
 
     /// <summary>Whether a member answers, knows that it is one, lacks only the newest entries, and can take them.</summary>
     public bool IsCaughtUp(TimeSpan now, Member member) => ReportOf(now, member.Id) is not { IsFull: true }

@@ -35,8 +35,8 @@ internal sealed record DrainAnswer(long Number, bool MayStop) : IReply;
 /// <param name="Reached">How much of the log it is known to have.</param>
 internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
 {
-    /// <summary>Its health; null from a release that does not report it.</summary>
-    public MemberHealth? Health { get; init; }
+    /// <summary>Its health.</summary>
+    public MemberHealth Health { get; init; }
 
     /// <summary>Its version of the product; empty if it does not answer, or the leader does not report that.</summary>
     public string Release { get; init; } = "";
@@ -46,7 +46,7 @@ internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
 internal sealed record MembersAnswer(long Number, Membership Membership, NodeId Leader, LogIndex Committed,
     IReadOnlyList<MemberProgress> Progress) : IReply
 {
-    /// <summary>The maps in the leader's configuration that are not in the log. A leader of version 2 names none.</summary>
+    /// <summary>The maps in the leader's configuration that are not in the log.</summary>
     public FounderMaps Maps { get; init; } = FounderMaps.None;
 
     /// <summary>

@@ -30,11 +30,10 @@ internal sealed class VoteHandOver(LeaderRole leader, Roster roster, bool hasSea
     }
 
     /// <summary>Takes a reply to this node's greeting.</summary>
-    public void Receive(TimeSpan now, NodeId from, Advice advice)
+    public void Receive(NodeId from, Advice advice)
     {
-        // A reply without advice is from version 0.4, unless it answers a greeting from before the stop.
-        var isValid = now - roster.StoppingSince >= (advice == Advice.None ? roster.Times.Gather : TimeSpan.Zero);
-        if (isValid && from == leader.Leader.Node)
+        // A reply without advice answers a greeting from before the stop.
+        if (advice != Advice.None && roster.StoppingSince is not null && from == leader.Leader.Node)
             _advice = advice;
     }
 

@@ -171,10 +171,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         }
 
         SendDecision([participant], effects);
-
-        // A participant of 0.5 acknowledges no abort, but it answers an inquiry.
-        if (Decision == AtomicCommit.Decision.Abort)
-            effects.SendWhenDurable(At(participant), new NeedDecision(transaction));
         return true;
     }
 
@@ -206,7 +202,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         switch (message)
         {
             case Acknowledged:
-            case Decide { IsLegacy: true } or Unknown when from.Role == Role.Participant && decision == AtomicCommit.Decision.Abort:
                 Release([from.Name], effects);
                 break;
             case NeedDecision or Voted or ThreePhase.PreCommitAcknowledged when from.Role != Role.CommitAcceptor:
@@ -221,8 +216,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>Keeps what a vote tells the client.</summary>
     protected void AddDetail(VoteDetail detail)
     {
-        // An acceptor of 0.6 passes the same vote on without its barrier.
-        if (detail.Participant < _details.Length && _details[detail.Participant] is not { Barrier: not 0 })
+        if (detail.Participant < _details.Length)
             _details[detail.Participant] = detail;
     }
 

@@ -38,7 +38,7 @@ internal sealed record TakeSerial(ClientId Client, long Number, bool IsBlock = f
 /// The node that assigned the number and coordinates the transaction. It may differ from the node first asked.
 /// </param>
 /// <param name="Voters">All voters. A client that is not a voter may not know all of them.</param>
-/// <param name="Following">How many numbers after the first are taken too. 0 from release 0.5, which runs no attempts.</param>
+/// <param name="Following">How many numbers after the first are taken too.</param>
 internal sealed record SerialTaken(long Number, long Serial, NodeId Coordinator, IReadOnlyList<NodeId> Voters, int Following = 0) : IReply;
 
 /// <summary>A client's request about a transaction.</summary>
@@ -143,10 +143,7 @@ internal sealed record Voted(Transaction Transaction, Vote Vote, string? Reason,
 /// <summary>The decision, which is final.</summary>
 internal sealed record Decide(Transaction Transaction, Decision Decision) : ITransactionMessage
 {
-    /// <summary>Whether the sender has 0.5 or earlier, which neither sends nor expects the acknowledgement of an abort.</summary>
-    public bool IsLegacy { get; init; }
-
-    /// <summary>Whether the receiver, a voter, is to store and deliver the decision. A voter of 0.5 ignores that.</summary>
+    /// <summary>Whether the receiver, a voter, is to store and deliver the decision.</summary>
     public bool IsHandOver { get; init; }
 }
 

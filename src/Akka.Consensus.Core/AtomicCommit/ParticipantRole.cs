@@ -434,7 +434,7 @@ internal class ParticipantRole : IRole
         }
 
         branch.AskedAt = now;
-        if (from.Role == Role.Coordinator && decide is not { IsLegacy: true, Decision: Decision.Abort })
+        if (from.Role == Role.Coordinator)
             branch.ToldBy = from;
         branch.Learn(decide.Decision);
         if (branch.State == BranchState.Done)

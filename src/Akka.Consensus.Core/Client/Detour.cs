@@ -19,14 +19,13 @@ internal sealed class Detour(TimeSpan retryInterval)
     private TimeSpan? _keepAliveAt;
     private TimeSpan _length = Shortest;
     private TimeSpan _until = TimeSpan.MinValue;
-    private TimeSpan _disabledUntil = TimeSpan.MinValue;
     private NodeId? _relay;
 
     /// <summary>Records a message that is about to be sent.</summary>
     /// <returns>The voter through whose gateway it goes, which may be <see cref="LockClient.AnyNode"/>; null to send it directly.</returns>
     public NodeId? Route(TimeSpan now, NodeId target, IMessage message)
     {
-        if (message is not (KeepAlive or ClientCommands or StatusQuery or Query { IsLinearizable: true }) || now < _disabledUntil)
+        if (message is not (KeepAlive or ClientCommands or StatusQuery or Query { IsLinearizable: true }))
             return null;
         var isOverdue = now - _askedAt > retryInterval / 2 || now - _keepAliveAt > retryInterval / 2;
         _askedAt ??= now;
@@ -53,7 +52,4 @@ internal sealed class Detour(TimeSpan retryInterval)
         _length = now >= _until + Longest ? Shortest : _length < Longest ? 2 * _length : Longest;
         (_relay, _until) = (relay, now + _length);
     }
-
-    /// <summary>A relayed answer was not sealed. Voters of 0.3 and earlier do not seal them, so no detour works for a while.</summary>
-    public void Refused(TimeSpan now) => _disabledUntil = now + Longest;
 }

@@ -11,10 +11,6 @@ namespace Akka.Consensus.Core.Downing;
 /// </remarks>
 internal sealed class ClusterLockGuard
 {
-    private const int MaxOperators = 1024;
-
-    // Release 0.5 shows the operator secret with a forced release, and then asks for the removal without it.
-    private readonly HashSet<SessionId> _operators = [];
     private IReadOnlyList<MemberLock> _members = [];
     private LogIndex _upTo;
 
@@ -29,42 +25,24 @@ internal sealed class ClusterLockGuard
             return;
         _upTo = applied.UpTo;
         if (applied.IsWhole)
-        {
             _members = [];
-            _operators.IntersectWith(applied.Watched.OfType<WatchedSession>().Select(open => open.View.Session));
-        }
-
         foreach (var change in applied.Watched)
         {
             if (change is MemberLocks members)
                 _members = members.All;
-            else if (change is UnwatchedSession ended)
-                _operators.Remove(ended.Session);
         }
     }
 
     /// <returns>
     /// Whether the command may be proposed. If not, this node may only be behind. Call <see cref="Refuse"/> after a quorum round then.
     /// </returns>
-    public bool Admit(Command command, bool isOperators)
-    {
-        if (command is not SessionRequest request)
-            return true;
-        if (isOperators && request.Body is ForceRelease { Name: ClusterLocks.MemberPrefix } && _operators.Count < MaxOperators)
-            _operators.Add(request.Session);
-        return isOperators || Permits(request);
-    }
+    public bool Admit(Command command, bool isOperators) => isOperators || command is not SessionRequest request || Permits(request);
 
     /// <summary>Refuses the commands that are still not permitted. The client sends the others again.</summary>
     public void Refuse(ClientCommands doubted, Effects effects)
     {
-        foreach (var request in doubted.Commands.OfType<SessionRequest>())
-        {
-            // A witness of release 0.5 reports an exit without waiting for the session to be closed, and gives up after a refusal.
-            var mayBeEarly = request.Body is Acquire { Value: ClusterLocks.Exited };
-            if (!mayBeEarly && !Permits(request))
-                effects.Send(RoleAddress.Client(doubted.Client), new NotPermitted(request.Session, request.Sequence));
-        }
+        foreach (var request in doubted.Commands.OfType<SessionRequest>().Where(request => !Permits(request)))
+            effects.Send(RoleAddress.Client(doubted.Client), new NotPermitted(request.Session, request.Sequence));
     }
 
     private static bool NamesMember(Acquire acquire) =>
@@ -80,7 +58,7 @@ internal sealed class ClusterLockGuard
         request.Body is not Acquire acquire || !NamesMember(acquire) || PermitsAll(request.Session, acquire);
 
     private bool PermitsAll(SessionId session, Acquire acquire) =>
-        _operators.Contains(session) || acquire.Demands.All(demand => Permits(session, demand.Name, acquire.Value));
+        acquire.Demands.All(demand => Permits(session, demand.Name, acquire.Value));
 
     private bool Permits(SessionId session, string name, string? value)
     {

@@ -30,7 +30,7 @@ internal static class ClusterLocks
     /// <summary>The value of <see cref="Downed"/> from a witness that has proof. It needs no failure detector.</summary>
     public const string Exited = "Its process has exited.";
 
-    // Version 0.4 always writes the second word, and reads only its length.
+    // The two words have the same length, so one offset finds what follows them.
     private const string Up = "Up";
     private const string UpWithoutRetention = "up";
 

@@ -84,7 +84,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     private Registry? Current => _grantsInRegistry == _grants ? _registry : null;
 
     /// <summary>Whether this member describes the cluster for operators: of the reachable ones, it has registered first.</summary>
-    /// <remarks>Members that do not retain system messages come last: they may have version 0.4, which describes nothing.</remarks>
+    /// <remarks>Members that do not retain system messages come last. All members must use one order, also during an upgrade.</remarks>
     public bool IsPublisher(IReadOnlyList<ClusterMember> others) => IsAdmitted && _registry is { } registry
         && others.Where(m => m is { IsUnreachable: false, IsGoing: false }).Append(self).Where(m => registry.Members.ContainsKey(m.Id))
             .MinBy(m => (!registry.Members[m.Id].RetainsMessages, registry.Members[m.Id].Token.Value)) == self;

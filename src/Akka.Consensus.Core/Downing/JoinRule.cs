@@ -4,7 +4,7 @@ namespace Akka.Consensus.Core.Downing;
 /// <param name="Id">See <see cref="ClusterLocks"/>.</param>
 /// <param name="IsOlder">Whether it precedes the process in Akka's order of age.</param>
 /// <param name="HasResponded">Whether it has responded in time.</param>
-/// <param name="Affiliation">Null if it has stated none, like plain Akka and versions before 0.6.</param>
+/// <param name="Affiliation">Null if it has stated none, like plain Akka.</param>
 internal sealed record MemberResponse(string Id, bool IsOlder, bool HasResponded, Affiliation? Affiliation);
 
 /// <summary>A result of the <see cref="JoinRule"/>.</summary>
@@ -27,16 +27,10 @@ internal static class JoinRule
 {
     /// <param name="own">This process.</param>
     /// <param name="members">The other members.</param>
-    /// <param name="registered">The ids in this process's own <see cref="Registry"/>; null if that could not be read.</param>
-    public static JoinVerdict Judge(Affiliation own, IReadOnlyList<MemberResponse> members, IReadOnlyCollection<string>? registered)
+    public static JoinVerdict Judge(Affiliation own, IReadOnlyList<MemberResponse> members)
     {
-        // A member of an earlier version states nothing, but its lock shows to which group and environment it belongs.
-        var unaffiliated = members.Where(IsUnaffiliated).ToList();
-        if (members.Any(member => Confirms(own, member)) || unaffiliated.Exists(member => registered?.Contains(member.Id) == true))
+        if (members.Any(member => Confirms(own, member)))
             return new JoinVerdict.Stay();
-        if (unaffiliated.Count > 0 && registered is null)
-            return new JoinVerdict.Wait("No quorum of the voters responds.");
-
         foreach (var member in members)
         {
             if (FindObjection(own, member) is { } conflict)
@@ -59,9 +53,6 @@ internal static class JoinRule
 
     /// <summary>Whether this response does not count against the process. One that does not know its group yet cannot tell.</summary>
     public static bool IsUndisputed(Affiliation own, MemberResponse member) => own.Group is not null && FindObjection(own, member) is null;
-
-    /// <summary>Whether only the registry can tell where a member belongs.</summary>
-    public static bool IsUnaffiliated(MemberResponse member) => member is { HasResponded: true, Affiliation: null };
 
     private static string? FindObjection(Affiliation own, MemberResponse member) =>
         member.Affiliation is { Stage: JoinStage.Confirmed } theirs ? own.FindConflict(theirs) : null;

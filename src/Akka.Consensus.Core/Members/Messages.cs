@@ -104,9 +104,6 @@ internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool Is
     /// <summary>See <see cref="Membership.RestoredAt"/>.</summary>
     public long RestoredAt { get; init; }
 
-    /// <summary>From a node without a group: whether it understands <see cref="Advice.StandBy"/>. Version 0.4 does not.</summary>
-    public bool CanStandBy { get; init; }
-
     /// <summary>How many more voters than <see cref="Voters"/> the sender wants if there are enough nodes.</summary>
     public int ExtraVoters { get; init; }
 
@@ -132,7 +129,7 @@ internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool Is
 /// <summary>What the leader tells a node that is stopping, or that wants to be added.</summary>
 internal enum Advice
 {
-    /// <summary>Nothing. Version 0.4 gives no advice.</summary>
+    /// <summary>Nothing.</summary>
     None,
 
     /// <summary>A change of voters is under way, or may follow.</summary>

@@ -37,7 +37,6 @@ internal sealed class Newcomer(VoterTimes times)
     /// <summary>Adds what a restored group must know before it adds this node.</summary>
     public Hello Describe(TimeSpan now, Hello hello, Search search) => hello with
     {
-        CanStandBy = true,
         IsSearching = now - (_firstMetAt ?? now) < (search == Search.Complete ? times.Timeout : times.Search),
         OldestGroup = _members.Values.Select(member => member.Hello).MinBy(member => member.RestoredAt)?.Group ?? 0,
     };

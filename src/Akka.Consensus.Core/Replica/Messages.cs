@@ -16,9 +16,6 @@ internal sealed record LearnerHalted : IMessage;
 /// <summary>The learner's last attempt to take a snapshot has failed. It says so at each tick.</summary>
 internal sealed record SnapshotFailed : IMessage;
 
-/// <summary>From the shell of the acceptor: it could not write, and will have tried again within this time.</summary>
-internal sealed record WriteFailed(TimeSpan RetriedWithin) : IMessage;
-
 /// <summary>Asks the learner to answer a client, once it has applied the log up to an index.</summary>
 /// <param name="At">The index.</param>
 /// <param name="Asked">The client's message.</param>

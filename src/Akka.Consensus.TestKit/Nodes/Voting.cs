@@ -26,6 +26,6 @@ internal static class Voting
             return silent.Count == 0;
         }, () => $"no vote for entry {entry} from {string.Join(", ", silent)}");
 
-        bool HasVoted(MemberProgress voter) => voter.Reached >= entry && HealthReading.HealthOf(voter) == MemberHealth.Healthy;
+        bool HasVoted(MemberProgress voter) => voter.Reached >= entry && voter.Health == MemberHealth.Healthy;
     }
 }

@@ -51,7 +51,7 @@ internal sealed class Retirement(ActorSystem system, Consensus consensus, IActor
             if (!IsRunning)
                 return false;
             log.Warning("{0} was removed from the group, but has unfinished transactions. It keeps running until it has reached their "
-                + "participants, or a voter of version 0.6 or later.", consensus.Settings.NodeId);
+                + "participants, or a voter.", consensus.Settings.NodeId);
         }
     }
 }

@@ -198,8 +198,6 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
         _meter?.WriteFailed();
-        if (_self.Role == Role.Acceptor)
-            _router.Send(_self, Self, RoleAddress.Proposer(_self.Node), new WriteFailed(2 * _consensus.Settings.MaxBackoff));
         if (_journal.AsFatalFailure(cause) is { } refusal)
             GiveUp(refusal);
         else if (!_hooks.TryAbandonNode(cause))

@@ -135,7 +135,7 @@ public sealed class ConsensusMembers : IConsensusMembers
         [.. answer.Membership.Members.Zip(answer.Progress, (member, progress) => new GroupMember(member.Id.Value, member.Role,
             member.Since.Value, progress.IsHeard, Math.Max(0, answer.Committed - progress.Reached))
         {
-            Health = HealthReading.HealthOf(progress),
+            Health = progress.Health,
             Version = progress.Release.Length > 0 ? progress.Release : null,
         })],
         [.. answer.Membership.Retired.Select(id => id.Value)]);

@@ -118,7 +118,7 @@ internal sealed class SafeStop
             var statuses = await Task.WhenAll(group.Progress.Where(p => p.IsHeard && group.Membership.IsVoter(p.Id))
                 .Select(p => TryGetStatusAsync(p.Id, end))).ConfigureAwait(false);
             var links = statuses.OfType<StatusAnswer>().SelectMany(s => s.Voters.Where(v => v.IsHeard).Select(v => (s.Node, To: v.Node)));
-            return new StopView(group.Membership, group.Progress.ToDictionary(p => p.Id, HealthReading.HealthOf),
+            return new StopView(group.Membership, group.Progress.ToDictionary(p => p.Id, p => p.Health),
                 links.ToLookup(link => link.Node, link => link.To), [.. queue.Select(place => new NodeId(place.Value ?? place.Client))],
                 IsFirst: queue[0].Request == _place.Request);
         }

@@ -42,11 +42,10 @@ internal sealed class TransactionAdmin(ActorSystem system, TimeSpan timeout)
         if (fullest is null or { Decision: null, Participants: [] })
         {
             throw new OperationRefusedException(replies.OfType<RequestRefused>().FirstOrDefault()?.Reason
-                ?? $"No member knows a transaction '{id}'. See the ids in `akka-consensus transactions`. The members and its participants "
-                + "need version 0.6 or later.");
+                ?? $"No member knows a transaction '{id}'. See the ids in `akka-consensus transactions`.");
         }
 
-        // A caller may have used the id again, with another outcome. A member of 0.6 reports no serial number with an ended transaction.
+        // A caller may have used the id again, with another outcome. An outcome from old stored data has no serial number.
         reports.RemoveAll(report => report.Serial != fullest.Serial && report.Serial.Value != 0);
         var decision = fullest.Decision ?? reports.Find(report => report.Decision is not null)?.Decision;
         var holders = members.Where((_, i) => replies[i] is TransactionReport { Participants.Count: > 0 } held && reports.Contains(held))

@@ -3,26 +3,12 @@ using Akka.Consensus.Core.Administration;
 
 namespace Akka.Consensus.Client;
 
-/// <summary>Reads health from the answers of nodes, also from those of earlier releases, and puts it into words.</summary>
+/// <summary>Reads health from the answers of nodes, and puts it into words.</summary>
 internal static class HealthReading
 {
-    /// <summary>The health of a voter.</summary>
-    public static MemberHealth HealthOf(this StatusAnswer status, VoterStatus voter) =>
-        voter.Health ?? HealthMonitor.WithoutVerdict(voter.IsHeard, hasOlderLeader: status.IsLeaderHeard);
-
-    /// <summary>The health of the node that answered.</summary>
-    public static MemberHealth OwnHealth(this StatusAnswer status) => status.Health
-        ?? (status.Voters.FirstOrDefault(v => v.Node == status.Node) is { IsHeard: true } own
-            ? status.HealthOf(own)
-            : MemberHealth.NotAdmitted);
-
-    /// <summary>The health of a member.</summary>
-    public static MemberHealth HealthOf(MemberProgress member) =>
-        member.Health ?? HealthMonitor.WithoutVerdict(member.IsHeard, hasOlderLeader: true);
-
     /// <summary>How many more voters may fail.</summary>
     public static int ToleratedFailures(this StatusAnswer status) =>
-        HealthMonitor.ToleratedFailures([.. status.Voters.Select(status.HealthOf)]);
+        HealthMonitor.ToleratedFailures([.. status.Voters.Select(voter => voter.Health)]);
 
     /// <summary>A clause that says how many more voters may fail.</summary>
     public static string Tolerance(int failures) => failures switch

@@ -37,7 +37,7 @@ internal static class MachineReading
     /// problems are counted, because a status may leave out other reports.
     /// </summary>
     public static bool IsWorseThanAVoter(this StatusAnswer status) =>
-        status.Voters.Any(v => status.HealthOf(v) == MemberHealth.Healthy && status.Stopped(v.Node) < status.Stopped(status.Node));
+        status.Voters.Any(v => v.Health == MemberHealth.Healthy && status.Stopped(v.Node) < status.Stopped(status.Node));
 
     /// <summary>Whether every voter serves a state machine and has reported the same state, and no learner is known to differ.</summary>
     public static bool VotersAgreeOn(this StatusAnswer status, string name)

@@ -54,12 +54,6 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
         && packet.Stamp.IsPrematureFor(Stamp) && peers.Joined.Contains(packet.From.Node);
 
     /// <summary>A relayed answer does not come from its voter's address, so <see cref="Senders.OriginOf"/> must not see it.</summary>
-    private bool IsOwnAnswer(Packet packet, RoleAddress self)
-    {
-        if (!settings.HasGroupKey || packet.IsSealed)
-            return !packet.IsForAnotherClient(self) && (!packet.IsSealed || packet.IsFor(self));
-        lock (_lock)
-            _detour.Refused(Clock.Now);
-        return false;
-    }
+    private bool IsOwnAnswer(Packet packet, RoleAddress self) =>
+        !packet.IsForAnotherClient(self) && (packet.IsSealed ? packet.IsFor(self) : !settings.HasGroupKey);
 }

@@ -46,11 +46,10 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
     /// <exception cref="UnauthorizedAccessException">The operator secret is missing or wrong.</exception>
     public async Task<string> RunAsync(string by, CancellationToken stop)
     {
-        await RequireSecretAsync(by, stop).ConfigureAwait(false);
         await using var turn = (await AcquireAsync(ClusterLocks.Operator, by, stop).ConfigureAwait(false)).ConfigureAwait(false);
         var member = await CheckAsync(stop).ConfigureAwait(false);
         var name = (isGraceful ? ClusterLocks.LeaveRequestPrefix : ClusterLocks.DownRequestPrefix) + member.Id;
-        await using var request = (await AcquireAsync(name, $"Requested by {by}.", stop).ConfigureAwait(false)).ConfigureAwait(false);
+        await using var request = (await RequestAsync(name, by, stop).ConfigureAwait(false)).ConfigureAwait(false);
 
         // A healthy member reads the log only once in session-ttl, but at once after it has lost its lock. Its leases are not affected.
         foreach (var held in await locks.ListAsync(ClusterLocks.Member(member.Id), cancellationToken: stop).ConfigureAwait(false))
@@ -71,12 +70,11 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         }
     }
 
-    /// <summary>Voters of 0.5 check the secret of a forced release, but not that of an acquire. Nobody holds this lock.</summary>
-    private async Task RequireSecretAsync(string by, CancellationToken stop)
+    private async Task<LockHandle> RequestAsync(string name, string by, CancellationToken stop)
     {
         try
         {
-            await locks.ForceReleaseAsync(ClusterLocks.MemberPrefix, new FencingToken(1), by, timeout: null, stop).ConfigureAwait(false);
+            return await AcquireAsync(name, $"Requested by {by}.", stop).ConfigureAwait(false);
         }
         catch (UnauthorizedAccessException refused)
         {

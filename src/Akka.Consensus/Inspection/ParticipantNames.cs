@@ -4,7 +4,7 @@ using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Inspection;
 
-/// <summary>Reads the names of participants and nodes in the reports of transactions, also in those of release 0.6.</summary>
+/// <summary>Reads the names of participants and nodes in the reports of transactions.</summary>
 internal static partial class ParticipantNames
 {
     /// <summary>The name as the application wrote it: <c>wallet/ada</c> for an entity, or the path below <c>/user</c>.</summary>
@@ -30,15 +30,7 @@ internal static partial class ParticipantNames
     }
 
     /// <summary>Whether a report is that of the participant that a transaction has enlisted under this name.</summary>
-    public static bool IsFrom(TransactionStatus report, string name)
-    {
-        if (report.Participant is not null || !MovableParticipants.IsName(name))
-            return name == (report.Participant ?? report.Place);
-
-        // Release 0.6 reports only the actor's path. A singleton is a child of its manager.
-        var (path, wanted) = (Short(report.Place), Short(name));
-        return path == wanted || (MovableParticipants.EntityIdIn(name) is null && path.StartsWith($"{wanted}/", StringComparison.Ordinal));
-    }
+    public static bool IsFrom(TransactionStatus report, string name) => name == (report.Participant ?? report.Place);
 
     [GeneratedRegex("^akka[^/]*//[^/]*/system/[^/]+/(?<type>[^/]+)/[^/]+/(?<id>[^/]+)")]
     private static partial Regex EntityPath();

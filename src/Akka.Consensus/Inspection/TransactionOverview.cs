@@ -70,8 +70,6 @@ internal sealed record TransactionOverview(IReadOnlyList<TransactionSummary> Tra
             yield return $"No response came from {silent}, so transactions and causes may be missing.";
         if (Name(lists.Where(list => list.IsTruncated).Select(list => list.Process)) is { } busy)
             yield return $"Only the oldest transactions of {busy} are listed, so transactions and causes may be missing.";
-        if (Name(lists.Where(list => list is { Node: null, Items.Count: > 0 }).Select(list => list.Process)) is { } old)
-            yield return $"Waits for keys on {old} are shown as missing votes, until all processes are upgraded to 0.7.";
     }
 
     private static string? Name(IEnumerable<string> processes) =>

@@ -187,7 +187,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         var members = status.Voters.Select(v => new MemberStatus(v.Node.Value, v.Location, v.IsHeard, v.IsMember,
             v.Node.Value == leader ? "leader" : "follower")
         {
-            Health = status.HealthOf(v),
+            Health = v.Health,
             Zone = v.Zone.Length > 0 ? v.Zone : null,
             MayBootstrap = v.MayBootstrap,
         });

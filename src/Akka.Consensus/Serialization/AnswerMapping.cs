@@ -70,8 +70,7 @@ internal static class AnswerMapping
                     DatabaseProblem = status.DatabaseProblem ?? "",
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
-                if (status.Health is { } health)
-                    to.StatusAnswer.Health = (int)health;
+                to.StatusAnswer.Health = (int)status.Health;
                 return true;
             case StateMachineQueryAnswer answer:
                 to.StateMachineQueryAnswer = new Proto.StateMachineQueryAnswer
@@ -115,7 +114,7 @@ internal static class AnswerMapping
             [.. from.StatusAnswer.Voters.Select(FromProto)])
         {
             Level = Math.Max(Versions.First, from.StatusAnswer.Level),
-            Health = from.StatusAnswer.HasHealth ? HealthMapping.FromProto(from.StatusAnswer.Health) : null,
+            Health = HealthMapping.FromProto(from.StatusAnswer.Health),
             Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
             CannotSnapshot = from.StatusAnswer.CannotSnapshot,
             ForeignMembers = [.. from.StatusAnswer.ForeignMembers],
@@ -255,15 +254,14 @@ internal static class AnswerMapping
         (proto.Zone, proto.MayBootstrap) = (voter.Zone, voter.MayBootstrap);
         if (voter.Location is { } location)
             proto.Location = location;
-        if (voter.Health is { } health)
-            proto.Health = (int)health;
+        proto.Health = (int)voter.Health;
         return proto;
     }
 
     private static VoterStatus FromProto(Proto.VoterStatus voter) =>
         new(new NodeId(voter.Node), voter.IsHeard, voter.HasLocation ? voter.Location : null, voter.IsMember)
         {
-            Health = voter.HasHealth ? HealthMapping.FromProto(voter.Health) : null,
+            Health = HealthMapping.FromProto(voter.Health),
             Zone = voter.Zone,
             MayBootstrap = voter.MayBootstrap,
         };

@@ -167,15 +167,14 @@ internal static class OperatorMapping
             Reached = member.Reached.Value,
             Release = member.Release,
         };
-        if (member.Health is { } health)
-            proto.Health = (int)health;
+        proto.Health = (int)member.Health;
         return proto;
     }
 
     private static MemberProgress FromProto(Proto.MemberProgress member) =>
         new(new NodeId(member.Id), member.IsHeard, new LogIndex(member.Reached))
         {
-            Health = member.HasHealth ? HealthMapping.FromProto(member.Health) : null,
+            Health = HealthMapping.FromProto(member.Health),
             Release = member.Release,
         };
 }

@@ -26,7 +26,7 @@ internal sealed record TransactionList(string Process, IReadOnlyList<Transaction
     /// <summary>The problems of the process, which it sends to the nodes without a query.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
-    /// <summary>The process's node id, or empty. Null if the list came from or through release 0.6, and lacks the newer fields.</summary>
+    /// <summary>The process's node id, or empty. Null if the list reports only faults or problems.</summary>
     public string? Node { get; init; }
 
     /// <summary>Whether the process may have more transactions than <see cref="Items"/>.</summary>
@@ -48,10 +48,10 @@ internal sealed record TransactionStatus(TransactionId Id, CommitProtocol Protoc
 {
     public const int MaxAwaitedLength = 1024;
 
-    /// <summary>The name by which the transaction has enlisted the participant; null from a coordinator, and from release 0.6.</summary>
+    /// <summary>The name by which the transaction has enlisted the participant; null from a coordinator.</summary>
     public string? Participant { get; init; }
 
-    /// <summary>What the transaction waits for in the participant's queue; null if it does not wait, and from release 0.6.</summary>
+    /// <summary>What the transaction waits for in the participant's queue; null if it does not wait.</summary>
     public QueueWait? Wait { get; init; }
 
     /// <summary>Whether its place waits for the decision.</summary>

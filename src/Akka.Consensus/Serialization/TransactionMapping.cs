@@ -134,7 +134,6 @@ internal static class TransactionMapping
             RequestMapping.FromProto(from.Voted.Detail)),
         Body.Decide => new Decide(FromProto(from.Decide.Transaction), (Decision)from.Decide.Decision)
         {
-            IsLegacy = !from.Decide.AcknowledgesAborts,
             IsHandOver = from.Decide.IsHandOver,
         },
         Body.HandedOver => new HandedOver(FromProto(from.HandedOver.Transaction), from.HandedOver.Configuration),
@@ -271,7 +270,7 @@ internal static class TransactionMapping
     private static Proto.TransactionDecision Write(Decide decide)
     {
         var proto = Write(decide.Transaction, decide.Decision);
-        (proto.AcknowledgesAborts, proto.IsHandOver) = (!decide.IsLegacy, decide.IsHandOver);
+        (proto.AcknowledgesAborts, proto.IsHandOver) = (true, decide.IsHandOver);
         return proto;
     }
 

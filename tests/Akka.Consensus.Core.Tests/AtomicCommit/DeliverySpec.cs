@@ -56,19 +56,6 @@ public sealed class DeliverySpec
         Assert.Equal(Decision.Commit, scene.Answer);
     }
 
-    [Fact]
-    public void A_participant_of_the_previous_release_should_confirm_an_abort_by_its_answer_to_an_inquiry()
-    {
-        var scene = new Scene(CommitProtocol.TwoPhase).Crash("p2").Begin().Pass(5);
-        var (node, participant) = (scene.Bank.Coordinators(new NodeId("n1")), new RoleAddress(Role.Participant, "p2"));
-        var inquiry = scene.Sent.Where(sent => sent.To == participant).Select(sent => sent.Message).OfType<NeedDecision>().First();
-
-        node.Receive(participant, new Decide(inquiry.Transaction, Decision.Abort));
-        Assert.Single(((CoordinatorRole)node.Core!).Active);
-        node.Receive(participant, new Decide(inquiry.Transaction, Decision.Abort) { IsLegacy = true });
-        Assert.Empty(((CoordinatorRole)node.Core!).Active);
-    }
-
     [Theory]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.PaxosCommit)]

@@ -46,15 +46,6 @@ public sealed class DetourSpec
         Assert.Equal(LockClient.AnyNode, Route(1.1, LockClient.AnyNode));
     }
 
-    [Fact]
-    public void No_detour_should_be_taken_through_voters_that_do_not_seal_their_answers()
-    {
-        Route(0, Leader);
-        _detour.Refused(TimeSpan.Zero);
-
-        Assert.Null(Route(1, Follower));
-    }
-
     private NodeId? Route(double second, NodeId target) => _detour.Route(TimeSpan.FromSeconds(second), target, Question);
 
     private void Relayed(double second) => _detour.Answered(TimeSpan.FromSeconds(second), Answer, Follower);

@@ -66,11 +66,11 @@ public sealed class ClusterLockGuardSpec
         Request(Outsider, new Acquire("x", Waits: true) { Others = [new LockDemand(ClusterLocks.Prefix + name)], Value = "why" })));
 
     [Fact]
-    public void The_report_of_an_exit_should_wait_until_the_session_has_ended()
+    public void The_report_of_an_exit_should_be_refused_until_the_session_has_ended()
     {
         var report = Take(Outsider, "downed/shop@a:1#1", ClusterLocks.Exited);
         Assert.False(IsProposed(report));
-        Assert.False(IsRefused());
+        Assert.True(IsRefused());
 
         Apply(new CloseSession(LeaderRoleOfThree.Client, new SessionId(Target)) { IsLost = true });
 
@@ -85,14 +85,6 @@ public sealed class ClusterLockGuardSpec
         Apply(Take(Outsider, "member/shop@d:1#4", "Up"));
 
         Assert.False(IsRefused());
-    }
-
-    [Fact]
-    public void An_operator_of_release_0_5_should_need_to_show_the_secret_only_once()
-    {
-        Assert.True(IsProposed(Request(Outsider, new ForceRelease(ClusterLocks.MemberPrefix, new FencingToken(1), "me")), Secret));
-
-        Assert.True(IsProposed(Take(Outsider, "request-down/shop@a:1#1") with { Sequence = 2 }));
     }
 
     private static SessionRequest Request(int session, Request body) => new(new SessionId(session), Sequence: 1, Acknowledged: 0, body);

@@ -24,7 +24,6 @@ public sealed class JoinRuleSpec
     [InlineData("own", "", "Stay")]
     [InlineData("own", "plain", "Stay")]
     [InlineData("own", "own silent restored", "Stay")]
-    [InlineData("own", "registered restored", "Stay")]
     [InlineData("own", "restored> staging>", "Stay")]
     [InlineData("restored", "web web<", "Stay")]
     [InlineData("web", "restored silent", "Stay")]
@@ -39,7 +38,7 @@ public sealed class JoinRuleSpec
     [InlineData("starting", "staging", "Leave")]
     [InlineData("web", "drill", "Leave")]
     public void A_new_member_should_follow_the_confirmed_ones(string self, string others, string verdict) =>
-        Assert.Equal(verdict, JoinRule.Judge(Kinds[self], Responses(others), ["registered"]).GetType().Name);
+        Assert.Equal(verdict, JoinRule.Judge(Kinds[self], Responses(others)).GetType().Name);
 
     [Theory]
     [InlineData("restored", "web", true)]
@@ -48,10 +47,6 @@ public sealed class JoinRuleSpec
     [InlineData("starting", "own", false)]
     public void Only_a_member_that_knows_its_group_should_be_undisputed(string self, string other, bool isUndisputed) =>
         Assert.Equal(isUndisputed, JoinRule.IsUndisputed(Kinds[self], Responses(other)[0]));
-
-    [Fact]
-    public void A_new_member_should_not_leave_while_the_log_may_show_that_the_cluster_is_its_own() =>
-        Assert.IsType<JoinVerdict.Wait>(JoinRule.Judge(Own, Responses("registered restored"), registered: null));
 
     [Fact]
     public void An_affiliation_should_keep_its_text_between_versions()

@@ -41,7 +41,6 @@ public sealed class HealthSpec
     [InlineData("none", Healthy)]
     [InlineData("a few entries behind", Healthy)]
     [InlineData("slow state machine", Healthy)]
-    [InlineData("earlier release", Healthy)]
     [InlineData("silent", Silent)]
     [InlineData("deaf acceptor", NotVoting)]
     [InlineData("full disk", NotVoting)]
@@ -103,18 +102,6 @@ public sealed class HealthSpec
         Assert.Equal(NotAdmitted, Status().Health);
     }
 
-    [Fact]
-    public void A_leader_of_an_earlier_release_should_leave_a_follower_healthy_unless_its_writes_fail()
-    {
-        Follow(report: null);
-        Assert.Equal(Healthy, Status().Health);
-
-        Receive(RoleAddress.Acceptor(Members[0]), new WriteFailed(TimeSpan.FromMilliseconds(100)));
-        Assert.Equal(NotVoting, Status().Health);
-        Follow(report: null);
-        Assert.Equal(Healthy, Status().Health);
-    }
-
     [Theory]
     [InlineData(1, 1, 0)]
     [InlineData(3, 3, 1)]
@@ -127,7 +114,7 @@ public sealed class HealthSpec
         Assert.Equal(failures,
             HealthMonitor.ToleratedFailures([.. Enumerable.Range(0, voters).Select(i => i < healthy ? Healthy : NotVoting)]));
 
-    private void Follow(HealthReport? report)
+    private void Follow(HealthReport report)
     {
         var leader = new Ballot(7, Members[1]);
         _node.Hear(leader);
@@ -159,7 +146,7 @@ public sealed class HealthSpec
             return;
         var report = new HealthReport(new LogIndex(AppliedWith(fault)), IsHalted: fault == "halted learner", []);
         Receive(RoleAddress.Proposer(voter),
-            new HeartbeatReply(Ballot.Zero, _node.Ballot, IsContent: true) { Health = fault == "earlier release" ? null : report });
+            new HeartbeatReply(Ballot.Zero, _node.Ballot, IsContent: true) { Health = report });
         if (fault != "deaf acceptor")
             _node.Accept(voter, fault == "full disk" ? 2 : fault == "a few entries behind" ? Last - 2 : Last);
     }

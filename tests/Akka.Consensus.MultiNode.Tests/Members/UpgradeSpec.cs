@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Rolling upgrades from earlier releases, which these tests build. They need a clone with its history.</summary>
+/// <summary>Upgrades from releases, which these tests build. They need a clone with its history.</summary>
 [Collection(Alone.Name)]
 [Trait("Tier", "long")]
 public sealed class UpgradeSpec
@@ -18,21 +18,13 @@ public sealed class UpgradeSpec
 
     private const string Release = "f066defc";
 
-    // Its nodes are two formats behind, and cannot run beside this version. Its CLI and its clients still work.
+    // Its nodes cannot run beside this version, but their data of format 2 opens.
     private const string EarlierRelease = "94e72c09";
 
-    [Theory]
-    [InlineData(Release, Versions.Fourth)]
-    [InlineData("ad977704", Versions.Fourth)]
-    [InlineData("bbd399d0", Versions.Fourth)]
-    [InlineData("607be5a6", Versions.Fourth)]
-    [InlineData("991669fe", Versions.Fourth)]
-    [InlineData("2050193e", Versions.Fourth)]
-    [InlineData("90af721f", Versions.Fourth)]
-    [InlineData("336d371e", Versions.Third)]
-    public async Task A_group_should_go_from_a_release_to_this_version_without_losing_a_lock(string commit, int format)
+    [Fact]
+    public async Task A_group_should_go_from_the_last_release_to_this_version_without_losing_a_lock()
     {
-        var release = await BuildAsync(commit);
+        var release = await BuildAsync(Release);
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: release);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
@@ -47,33 +39,17 @@ public sealed class UpgradeSpec
             await RunReleasedAsync(cluster, release, "health");
             await cluster.DoAsync($"leader transfer {node}");
             await cluster.EachVoterVotesAsync();
-            Assert.Contains($"Level: {format}", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
+            Assert.Contains($"Level: {Versions.Fourth}", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
         }
 
         await RestartAsync(cluster, load, "node-1", Tool.Executable);
         await cluster.UntilLevelIsRaisedAsync();
         var token = await cluster.GrantAsync("after");
         await cluster.UntilToldAsync("node-1", "after", events => events.Any(e => e.Token.Value == token));
-        foreach (var cli in new[] { release, await BuildAsync(EarlierRelease) })
-        {
-            foreach (var command in new[] { "health", "members", "cluster show", "lock old -- true", "decide size large" })
-                await RunReleasedAsync(cluster, cli, command);
-        }
+        foreach (var command in new[] { "health", "members", "cluster show", "lock old -- true", "decide size large" })
+            await RunReleasedAsync(cluster, release, command);
 
-        if (format == Versions.Current)
-        {
-            await RestartAsync(cluster, load, "node-1", release);
-        }
-        else
-        {
-            await cluster.StopAsync("node-1");
-            cluster.Program = release;
-            Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
-            Assert.Contains("version", cluster.LogOf("node-1").Trim().Split('\n')[^1], StringComparison.Ordinal);
-            cluster.Program = Tool.Executable;
-            await cluster.HealAsync();
-        }
-
+        await RestartAsync(cluster, load, "node-1", release);
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
     }

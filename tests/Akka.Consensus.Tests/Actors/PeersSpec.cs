@@ -178,7 +178,8 @@ public sealed class PeersSpec : IAsyncLifetime
         var client = Core.RoleAddress.Client(new ClientId("c"));
         peers.Add(Other, Elsewhere);
 
-        Assert.Equal(Origin.ItsVoter, peers.Senders.OriginOf(Said(null).Sealed(client), ActorAt(Elsewhere.WithPort(2)), client));
+        var answer = Said(null).Sealed(client, Packet.FingerprintOf(Elsewhere));
+        Assert.Equal(Origin.ItsVoter, peers.Senders.OriginOf(answer, ActorAt(Elsewhere.WithPort(2)), client));
         Assert.Equal(Elsewhere, peers.Find(Other));
     }
 
@@ -269,7 +270,7 @@ public sealed class PeersSpec : IAsyncLifetime
     /// <summary>Returns the origin of a message from an actor of another process, optionally sealed for a recipient.</summary>
     private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) =>
         peers.Senders.OriginOf(
-        to is { } receiver ? Said(from).Sealed(receiver) : Said(from), ActorAt(at), Receiver);
+        to is { } receiver ? Said(from).Sealed(receiver, Packet.FingerprintOf(at)) : Said(from), ActorAt(at), Receiver);
 
     private static bool IsMember(Peers peers, NodeId node) =>
         peers.Describe(new VoterStatus(node, IsHeard: true, Location: null, IsMember: false)).IsMember;

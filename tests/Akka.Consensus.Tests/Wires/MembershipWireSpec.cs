@@ -50,7 +50,7 @@ public sealed class MembershipWireSpec
         new Hello(3, IsMember: true, Founder: null, IsReply: true) { Group = -2 },
         new Hello(3, IsMember: true, null, IsReply: true) { RestoredAt = 7, ExtraVoters = 2, Zone = "ö", Advice = Advice.Released },
         new Hello(3, IsMember: true, null, IsReply: false) { IsStopping = true, IsOnProbation = true },
-        new Hello(3, IsMember: false, null, IsReply: false) { CanStandBy = true, IsSearching = true, OldestGroup = -2 },
+        new Hello(3, IsMember: false, null, IsReply: false) { IsSearching = true, OldestGroup = -2 },
         new HeartbeatReply(Ballot, Ballot, IsContent: true)
         {
             Version = Versions.Fourth,

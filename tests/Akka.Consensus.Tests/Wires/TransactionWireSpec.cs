@@ -57,7 +57,6 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         new Prepare(Paxos, Operation),
         new Voted(TwoPhase, Vote.No, "why"),
         new Voted(TwoPhase, Vote.ReadOnly, null),
-        new Decide(Paxos, Decision.Abort) { IsLegacy = true },
         new Decide(Paxos, Decision.Abort) { IsHandOver = true },
         new HandedOver(Paxos, 3),
         new NeedDecision(Paxos) { IsUrgent = true },

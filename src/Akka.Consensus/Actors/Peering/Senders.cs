@@ -50,7 +50,7 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
         if (isThere)
             peers.Routes.Gates.Open(place);
         if (isThere && packet.HasRelay)
-            peers.Participants.AddRelay(place, from.Name);
+            peers.Participants.NoteHost(place, from.Name);
         if (isThere && packet.Message is NeedDecision && IsMembers(place))
             peers.Participants.NoteInquiry(packet, sender);
         return (isThere, from.Role) switch
@@ -88,13 +88,9 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
         return isCopy;
     }
 
-    /// <summary>
-    /// Whether a message is its voter's, but was passed on by another process. Version 1 does not seal its address: then this holds for
-    /// answers, of which any client can get one.
-    /// </summary>
-    private bool IsSealedElsewhere(Packet packet, NodeAddress place) => packet.IsSealed && (packet.SealedAt == 0
-        ? packet.To is { Role: Role.Client or Role.Participant } && peers.Find(packet.From.Node) is not null
-        : packet.SealedAt != Packet.FingerprintOf(place));
+    /// <summary>Whether a message is its voter's, but was passed on by another process.</summary>
+    private static bool IsSealedElsewhere(Packet packet, NodeAddress place) =>
+        packet.IsSealed && packet.SealedAt != Packet.FingerprintOf(place);
 
     private bool IsVoterAt(NodeId node, NodeAddress address, bool isSealed)
     {

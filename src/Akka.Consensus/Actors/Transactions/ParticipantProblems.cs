@@ -8,7 +8,7 @@ namespace Akka.Consensus.Actors;
 /// <summary>The problems of this process's participants. Each is logged once, because thousands of entities may share it.</summary>
 internal sealed class ParticipantProblems(ActorSystem system) : IExtension
 {
-    /// <summary>Members report problems as texts, and those of 0.6 use the same words.</summary>
+    /// <summary>Members report problems as texts, so these words are part of the protocol.</summary>
     public const string InMemoryJournal = "Participants of transactions store their votes in the in-memory journal";
 
     private const int MaxEntities = 1000;

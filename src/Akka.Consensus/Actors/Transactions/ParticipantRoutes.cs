@@ -12,36 +12,23 @@ namespace Akka.Consensus.Actors;
 /// processes do not reach its path: see <see cref="Inlet"/>. So they send to a relay, the <see cref="TransactionsActor"/> of the
 /// participant's process. Thread-safe.
 /// </summary>
-/// <remarks>
-/// A process of an earlier release drops what it should relay. So a message also goes directly to the participant, unless its process has
-/// just said that it has a relay. The protocols tolerate duplicates.
-/// </remarks>
 internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates, Func<IEnumerable<NodeAddress>> members)
 {
     private const int MaxRelays = 1024;
 
-    // A process may be replaced by an earlier release at the same address.
-    private static readonly TimeSpan TrustedFor = TimeSpan.FromSeconds(10);
-
     private static readonly TimeSpan HostTrustedFor = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<NodeAddress, TimeSpan> _relays = new();
     private readonly ConcurrentDictionary<string, (NodeAddress Process, TimeSpan Until)> _hosts = new();
     private readonly ConcurrentDictionary<string, (IActorRef Actor, TimeSpan Until)> _inquirers = new();
 
-    /// <summary>Records that a participant's process has a relay.</summary>
-    public void AddRelay(NodeAddress process, string participant)
+    /// <summary>Records the process from which an entity or a singleton has sent a message.</summary>
+    public void NoteHost(NodeAddress process, string participant)
     {
-        if (MovableParticipants.IsName(participant))
-        {
-            if (_hosts.Count >= MaxRelays)
-                _hosts.Clear();
-            _hosts[MovableParticipants.RouteOf(participant)] = (process, Clock.Now + HostTrustedFor);
-        }
-
-        if (!_relays.ContainsKey(process) && _relays.Count >= MaxRelays)
-            _relays.Clear();
-        _relays[process] = Clock.Now + TrustedFor;
+        if (!MovableParticipants.IsName(participant))
+            return;
+        if (_hosts.Count >= MaxRelays)
+            _hosts.Clear();
+        _hosts[MovableParticipants.RouteOf(participant)] = (process, Clock.Now + HostTrustedFor);
     }
 
     /// <summary>
@@ -68,10 +55,10 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
 
         if (!ActorPath.TryParse(participant, out var path) || !gates.TryPass(path.Address))
             return;
-        if (!IsLocal(path))
-            RelayAt(path.Address).Tell(packet with { RelayTo = participant }, sender);
-        if (_relays.GetValueOrDefault(path.Address) <= Clock.Now || IsLocal(path))
+        if (IsLocal(path))
             Resolve(path).Tell(packet, sender);
+        else
+            RelayAt(path.Address).Tell(packet with { RelayTo = participant }, sender);
     }
 
     /// <summary>Passes a message on to a participant or its shard region in this process, and to no other relay.</summary>

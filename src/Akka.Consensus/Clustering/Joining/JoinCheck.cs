@@ -170,10 +170,7 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
         }
 
         identity.IsClusterUndisputed = responses.TrueForAll(response => JoinRule.IsUndisputed(Describe(), response));
-        var registry = responses.Exists(JoinRule.IsUnaffiliated)
-            ? await RegistryReader.TryReadAsync(Client, name).ConfigureAwait(false)
-            : null;
-        return JoinRule.Judge(Describe(), responses, registry?.Members.Keys);
+        return JoinRule.Judge(Describe(), responses);
 
         async Task<MemberResponse> AskAsync(Member member)
         {

@@ -129,12 +129,7 @@ public sealed partial class AtomicCommit
     private Execution NewExecution(CallerRequest request, TimeSpan timeout) =>
         new(request.Tag, Deadline.After(Clock.Now, timeout), Settings) { IgnoresDigest = request.Operations.Count == 0 };
 
-    private async Task<SerialTaken> FetchSerialsAsync()
-    {
-        var taken = await TakeSerialAsync("The transaction", isBlock: true, CancellationToken.None).ConfigureAwait(false);
-        return taken.Following > 0 ? taken : throw new NotSupportedException(
-            $"The voter {taken.Coordinator} runs a release before 0.6. Upgrade all members before you call ExecuteAsync.");
-    }
+    private Task<SerialTaken> FetchSerialsAsync() => TakeSerialAsync("The transaction", isBlock: true, CancellationToken.None);
 
     private async ValueTask<SerialTaken> TakeSerialAsync(CallerRequest request, Execution execution, CancellationToken cancellationToken)
     {

@@ -125,7 +125,7 @@ public interface IAtomicTransaction
     /// <exception cref="ConsensusUnavailableException">No voter has responded in time. This call has had no effect.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress. This call has had no effect.</exception>
     /// <exception cref="InvalidOperationException">The transaction has no participant, or has no id and was run before.</exception>
-    /// <exception cref="NotSupportedException">The protocol is three-phase commit, or a voter runs a release before 0.6.</exception>
+    /// <exception cref="NotSupportedException">The protocol is three-phase commit.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated. This call has had no effect.</exception>
     Task<TransactionOutcome> ExecuteAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType()} does not implement {nameof(ExecuteAsync)}.");
