@@ -86,8 +86,7 @@ public interface IReplicatedMap
     /// <exception cref="ArgumentException">The key is invalid.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
-    Task<bool> RemoveAsync(string key, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        throw Lacks(nameof(RemoveAsync));
+    Task<bool> RemoveAsync(string key, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>Removes a key if it still has the version that the caller has read.</summary>
     /// <param name="key">The key.</param>
@@ -99,7 +98,7 @@ public interface IReplicatedMap
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
     Task<WriteResult> CompareAndRemoveAsync(string key, long expected, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => throw Lacks(nameof(CompareAndRemoveAsync));
+        CancellationToken cancellationToken = default);
 
     /// <summary>Like <see cref="TransactAsync"/>, and removes keys in the same step.</summary>
     /// <param name="reads">The keys that were read, with their versions.</param>
@@ -114,8 +113,7 @@ public interface IReplicatedMap
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
     Task<WriteResult> TransactWithRemovalsAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
-        IReadOnlyCollection<string> removals, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        throw Lacks(nameof(TransactWithRemovalsAsync));
+        IReadOnlyCollection<string> removals, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Writes a value that is removed when this process's session, which also holds its locks, expires or is closed. The last write wins.
@@ -132,7 +130,7 @@ public interface IReplicatedMap
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
     Task<WriteResult> PutEphemeralAsync(string key, ReadOnlyMemory<byte> value, long? expected = null, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => throw Lacks(nameof(PutEphemeralAsync));
+        CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Adds to a number, atomically. The number is stored as decimal text, which is also its JSON. An absent key counts as 0. An ephemeral
@@ -151,7 +149,7 @@ public interface IReplicatedMap
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
     Task<MapEntry<long>> IncrementAsync(string key, long amount = 1, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => throw Lacks(nameof(IncrementAsync));
+        CancellationToken cancellationToken = default);
 
     /// <summary>Reads one page of the keys that begin with a prefix. The map may change between two pages.</summary>
     /// <param name="prefix">The prefix; empty for all keys.</param>
@@ -164,8 +162,7 @@ public interface IReplicatedMap
     /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
     /// <exception cref="ConsensusUnavailableException">No answer arrived in time.</exception>
     Task<MapPage<ReadOnlyMemory<byte>>> ListAsync(string prefix = "", string? after = null, int count = int.MaxValue,
-        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        throw Lacks(nameof(ListAsync));
+        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Reports each change of a key once, in order, or reports <see cref="MapChangeKind.Missed"/>. It waits while the cluster is
@@ -180,7 +177,7 @@ public interface IReplicatedMap
     /// <exception cref="ArgumentException">The key or the version is invalid.</exception>
     /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
     IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null, Consistency consistency = default,
-        CancellationToken cancellationToken = default) => throw Lacks(nameof(WatchAsync));
+        CancellationToken cancellationToken = default);
 
     /// <summary>Like <see cref="WatchAsync"/>, for all keys that begin with a prefix.</summary>
     /// <param name="prefix">The prefix; empty for all keys.</param>
@@ -191,7 +188,7 @@ public interface IReplicatedMap
     /// <exception cref="ArgumentException">The prefix or the version is invalid.</exception>
     /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
     IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchPrefixAsync(string prefix, long? after = null,
-        Consistency consistency = default, CancellationToken cancellationToken = default) => throw Lacks(nameof(WatchPrefixAsync));
+        Consistency consistency = default, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Lists the copies: who serves, and how far each is. After the loss of the node that serves, promote the copy with the highest
@@ -234,6 +231,4 @@ public interface IReplicatedMap
     /// <exception cref="NotSupportedException">The strategy discards no acknowledged write.</exception>
     /// <exception cref="ConsensusUnavailableException">No copy answered in time.</exception>
     Task<IReadOnlyList<DiscardedWrite>> ListDiscardedAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
-
-    private NotSupportedException Lacks(string member) => new($"{GetType()} does not implement {member}.");
 }

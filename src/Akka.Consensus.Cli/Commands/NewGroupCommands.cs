@@ -9,9 +9,6 @@ internal static class NewGroupCommands
 {
     private const string Sentence = "the other voters are permanently lost";
 
-    // Scripts of releases before 0.4 send this one.
-    private const string EarlierSentence = "the other voters are lost for good";
-
     private const string RestoreSentence = "the old group is stopped";
 
     public static Command CreateRestore()
@@ -100,7 +97,7 @@ internal static class NewGroupCommands
         var survivor = await node.ReadAsync();
         var epoch = survivor.Acceptor.VotingPermission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
         Warn(json ? Terminal.Error : Terminal.Out, settings, survivor);
-        if (Terminal.ReadLine()?.Trim() is not (Sentence or EarlierSentence))
+        if (Terminal.ReadLine()?.Trim() != Sentence)
             throw new CliException("The confirmation does not match, so nothing was changed.");
         await node.RecoverAsync(survivor, epoch);
         return SayWhatIsNext(settings, options, epoch, isDrill: false, json);

@@ -19,7 +19,7 @@ public interface IReplicatedStateMachines
     /// </summary>
     /// <param name="version">The version, from 1.</param>
     /// <exception cref="ArgumentOutOfRangeException">The version is below 1.</exception>
-    IReplicatedStateMachines WithVersion(int version) => throw new NotSupportedException($"{GetType()} does not support versions.");
+    IReplicatedStateMachines WithVersion(int version);
 
     /// <summary>Applies a command. It is applied only once, despite lost messages, retries and changes of leader.</summary>
     /// <param name="name">The state machine's name.</param>

@@ -75,7 +75,7 @@ public sealed class DisasterSpec
         await cluster.KillAllAsync();
 
         Operating.AssertRefused(await RecoverAsync(cluster, "yes"), "nothing was changed");
-        var recovered = await RecoverAsync(cluster, "the other voters are lost for good", "--json");
+        var recovered = await RecoverAsync(cluster, "the other voters are permanently lost", "--json");
         Assert.True(recovered.ExitCode == 0 && recovered.Error.Contains("are lost.", StringComparison.Ordinal), $"{recovered}");
         Assert.StartsWith("""{"id":"node-1","epoch":1,""", recovered.Output, StringComparison.Ordinal);
         cluster.Restart("node-1", "--join");

@@ -280,6 +280,8 @@ public sealed partial class CheckedJsonSpec
         public StateMachineClient<TCommand, TAnswer> Get<TCommand, TAnswer>(string name, IStateMachineSerializer? serializer = null) =>
             new(this, name, serializer);
 
+        public IReplicatedStateMachines WithVersion(int version) => this;
+
         public Task<ReadOnlyMemory<byte>> ApplyAsync(string name, ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
             CancellationToken cancellationToken = default) => Task.FromResult(machine.Apply(command));
 

@@ -59,8 +59,7 @@ public interface IAtomicCommit
     /// <returns>The commit with this entity's result, or this entity's own refusal. Null if it remembers neither.</returns>
     /// <exception cref="ConsensusUnavailableException">The entity is in doubt about the id, or has not responded in time.</exception>
     Task<TransactionOutcome?> FindOutcomeAsync(string id, IActorRef region, string entityId, TimeSpan timeout,
-        CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement {nameof(FindOutcomeAsync)}.");
+        CancellationToken cancellationToken = default);
 }
 
 /// <summary>One transaction. Not thread-safe.</summary>
@@ -97,8 +96,7 @@ public interface IAtomicTransaction
     /// <c>ShardingEnvelope</c> by its entity id.</exception>
     /// <exception cref="ConsensusUnavailableException">This process is shutting down, and the region has stopped.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
-    void EnlistEntity(IActorRef region, string entityId, object operation) =>
-        throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistEntity)}.");
+    void EnlistEntity(IActorRef region, string entityId, object operation);
 
     /// <summary>Adds a cluster singleton, which may move or crash at any time. All its nodes must share one journal.</summary>
     /// <param name="name">The name given to <c>WithSingleton</c>, which is the path of its manager below <c>/user</c>.</param>
@@ -107,8 +105,7 @@ public interface IAtomicTransaction
     /// <exception cref="ArgumentException">The operation is too large, or this process has no such manager or proxy.</exception>
     /// <exception cref="ConsensusUnavailableException">This process is shutting down, and the manager has stopped.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
-    void EnlistSingleton(string name, object operation) =>
-        throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistSingleton)}.");
+    void EnlistSingleton(string name, object operation);
 
     /// <summary>
     /// Applies all operations or none, and returns the participants' results. Waits for conflicting transactions, and retries when a node
@@ -127,8 +124,7 @@ public interface IAtomicTransaction
     /// <exception cref="InvalidOperationException">The transaction has no participant, or has no id and was run before.</exception>
     /// <exception cref="NotSupportedException">The protocol is three-phase commit.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated. This call has had no effect.</exception>
-    Task<TransactionOutcome> ExecuteAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement {nameof(ExecuteAsync)}.");
+    Task<TransactionOutcome> ExecuteAsync(TimeSpan timeout, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the outcome of an earlier <see cref="ExecuteAsync"/> with the same id and operations, and runs nothing.</summary>
     /// <param name="timeout">How long to wait for the participants. Zero for the configured <c>request-timeout</c>.</param>
@@ -137,8 +133,7 @@ public interface IAtomicTransaction
     /// <exception cref="TransactionIdReusedException">A participant remembers the id with other operations.</exception>
     /// <exception cref="ConsensusUnavailableException">A participant is in doubt about the id, or has not responded in time.</exception>
     /// <exception cref="InvalidOperationException">The transaction has no participant, or no id.</exception>
-    Task<TransactionOutcome?> FindOutcomeAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement {nameof(FindOutcomeAsync)}.");
+    Task<TransactionOutcome?> FindOutcomeAsync(TimeSpan timeout, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Asks every participant to prepare. If all can, all commit; otherwise none does. Unlike <see cref="ExecuteAsync"/>, it makes one

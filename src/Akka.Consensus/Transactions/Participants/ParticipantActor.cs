@@ -217,13 +217,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     }
 
     /// <inheritdoc/>
-    protected sealed override void OnCommand(object message)
-    {
-        // An override of AroundReceive that was compiled against 0.6 calls Akka's method directly.
-        if (!Handle(message))
-            OnMessage(message);
-        Execute();
-    }
+    protected sealed override void OnCommand(object message) => OnMessage(message);
 
     /// <inheritdoc/>
     protected sealed override void OnRecover(object message)
