@@ -32,6 +32,13 @@ internal static class Versions
     /// <summary>The newest version that this build can read.</summary>
     public const int Newest = Fifth;
 
+    /// <summary>Tells an operator that another node is too old to run beside this one.</summary>
+    public const string PeerTooOld = "That node runs a version before 1.0, which cannot run beside this version. "
+        + "Upgrade all nodes to 1.0 first, or stop all nodes and start them with this version.";
+
+    /// <summary>Whether a version of the product is too old. Some of those have a current format, so their stamps do not show it.</summary>
+    public static bool IsTooOld(string release) => release.StartsWith("0.", StringComparison.Ordinal);
+
     /// <summary>Returns the level, if this build can read what a group writes at it.</summary>
     /// <exception cref="InvariantException">It cannot.</exception>
     public static int RequireReadable(int level) => level <= Newest ? level : throw new InvariantException(TooOld(level));

@@ -48,14 +48,16 @@ public sealed class MembershipSpec
     }
 
     [Theory]
-    [InlineData(2, 1, 1, 1, null)]
-    [InlineData(2, 2, 3, 2, null)]
-    [InlineData(3, 1, 1, 1, "one format at a time")]
-    [InlineData(2, 2, 4, 2, "one format at a time")]
-    [InlineData(2, 2, 1, 1, "uses format 2")]
-    [InlineData(2, 2, 3, 3, "uses format 3")]
-    [InlineData(3, 2, 2, 2, null)]
-    [InlineData(3, 3, 2, 1, "uses format 3")]
+    [InlineData(4, 1, 4, 1, null)]
+    [InlineData(4, 4, 4, 2, null)]
+    [InlineData(4, 4, 5, 4, null)]
+    [InlineData(4, 1, 1, 1, "Upgrade all nodes to 1.0 first")]
+    [InlineData(4, 2, 2, 2, "Upgrade all nodes to 1.0 first")]
+    [InlineData(4, 3, 3, 3, "Upgrade all nodes to 1.0 first")]
+    [InlineData(4, 4, 6, 4, "one format at a time")]
+    [InlineData(6, 4, 4, 4, "one format at a time")]
+    [InlineData(5, 5, 4, 4, "uses format 5")]
+    [InlineData(5, 5, 6, 6, "uses format 6")]
     public void Nodes_should_work_together_only_within_one_version_and_the_level(int version, int level, int other, int its, string? advice)
     {
         var refusal = new Stamp(1, 0, level, version).FindRefusal(new Stamp(1, 0, its, other), RoleAddress.Proposer(A));
