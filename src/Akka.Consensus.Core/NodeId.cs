@@ -6,10 +6,10 @@ namespace Akka.Consensus.Core;
 public readonly record struct NodeId(string Value) : IComparable<NodeId>
 {
     /// <summary>The largest number of characters. The id is a part of every ballot.</summary>
-    public const int MaxLength = 128;
+    internal const int MaxLength = 128;
 
     /// <summary>Whether this is a valid id for a voter.</summary>
-    public bool IsSound => Value.Length > 0 && PlainText.IsValid(Value, MaxLength);
+    internal bool IsSound => Value.Length > 0 && PlainText.IsValid(Value, MaxLength);
 
     /// <inheritdoc/>
     public int CompareTo(NodeId other) => string.CompareOrdinal(Value, other.Value);

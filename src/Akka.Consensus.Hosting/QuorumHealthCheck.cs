@@ -13,7 +13,7 @@ namespace Akka.Consensus.Hosting;
 /// further voters that may fail. A problem of a state machine makes it degraded, or unhealthy if more of them are available on another
 /// voter. It is also unhealthy after a start, until the state machines have caught up.
 /// </summary>
-public sealed class QuorumHealthCheck : IAkkaHealthCheck
+internal sealed class QuorumHealthCheck : IAkkaHealthCheck
 {
     /// <summary>Its name.</summary>
     public const string Name = "akka.consensus.quorum";

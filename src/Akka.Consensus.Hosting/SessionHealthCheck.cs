@@ -15,7 +15,7 @@ namespace Akka.Consensus.Hosting;
 /// that stays refused, a second or wrong Akka cluster, an unrecognized version of Akka.NET, a stuck transaction, or a participant that
 /// cannot recover or may lose a vote, and by a worker whose fencing guard has another group's token. Sends no request.
 /// </summary>
-public sealed class SessionHealthCheck : IAkkaHealthCheck
+internal sealed class SessionHealthCheck : IAkkaHealthCheck
 {
     /// <summary>Its name.</summary>
     public const string Name = "akka.consensus.session";

@@ -100,7 +100,7 @@ public sealed class ReplicatedMaps : IExtension
 
 /// <summary>Creates the extension.</summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ReplicatedMapsProvider : ExtensionIdProvider<ReplicatedMaps>
+internal sealed class ReplicatedMapsProvider : ExtensionIdProvider<ReplicatedMaps>
 {
     /// <inheritdoc/>
     public override ReplicatedMaps CreateExtension(ExtendedActorSystem system) => new(system);

@@ -87,7 +87,7 @@ public sealed class Consensus : IExtension
     }
 
     /// <summary>The settings below <c>akka.consensus</c>.</summary>
-    public ConsensusSettings Settings { get; }
+    internal ConsensusSettings Settings { get; }
 
     /// <summary>
     /// Completes when this node has permanently stopped voting, because its state or its journal cannot be trusted. The result is the
@@ -230,7 +230,7 @@ public sealed class Consensus : IExtension
 
 /// <summary>Creates the extension.</summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ConsensusProvider : ExtensionIdProvider<Consensus>
+internal sealed class ConsensusProvider : ExtensionIdProvider<Consensus>
 {
     /// <inheritdoc/>
     public override Consensus CreateExtension(ExtendedActorSystem system) => ConsensusStart.Run(system);

@@ -25,7 +25,7 @@ public sealed class ConsensusConfigurationException(string message) : Exception(
 // 4. If hosts should set it in code, add it to ConsensusOptions.
 
 /// <summary>The settings below <c>akka.consensus</c>. Immutable.</summary>
-public sealed class ConsensusSettings
+internal sealed class ConsensusSettings
 {
     private const string RolePrefix = "consensus-node.";
 

@@ -6,10 +6,10 @@ namespace Akka.Consensus.Core.AtomicCommit;
 public readonly record struct TransactionId(string Value) : IComparable<TransactionId>
 {
     /// <summary>The maximum length, in characters.</summary>
-    public const int MaxLength = 128;
+    internal const int MaxLength = 128;
 
     /// <summary>Whether the id is valid: not empty, within <see cref="MaxLength"/>, and plain text.</summary>
-    public bool IsSound => Value.Length > 0 && PlainText.IsValid(Value, MaxLength);
+    internal bool IsSound => Value.Length > 0 && PlainText.IsValid(Value, MaxLength);
 
     /// <inheritdoc/>
     public int CompareTo(TransactionId other) => string.CompareOrdinal(Value, other.Value);

@@ -39,11 +39,11 @@ public readonly record struct LockDemand(string Name, LockMode Mode = LockMode.E
     public override string ToString() => Mode == LockMode.Permits ? $"{Name} ({Count} of {Permits})" : $"{Name} ({Mode})";
 
     /// <summary>Whether the values are within the bounds for messages, even if they make no sense.</summary>
-    public bool IsBounded =>
+    internal bool IsBounded =>
         ResourceName.IsBounded(Name) && Mode is >= LockMode.Exclusive and <= LockMode.Permits && Count >= 0 && Permits >= 0;
 
     /// <summary>Whether the values are valid.</summary>
-    public bool IsSound => ResourceName.IsValid(Name) && Mode switch
+    internal bool IsSound => ResourceName.IsValid(Name) && Mode switch
     {
         LockMode.Permits => Count >= 1 && Count <= Permits,
         LockMode.Exclusive or LockMode.Shared or LockMode.Upgradeable => Count == 0 && Permits == 0,

@@ -11,7 +11,7 @@ namespace Akka.Consensus.Clustering;
 /// when it is the chosen end of a dead link. Without a quorum, no member is downed. Select it with <c>WithConsensusClustering</c>, or in
 /// <c>akka.cluster.downing-provider-class</c>. Every singleton and shard region must use a lease.
 /// </summary>
-public sealed class ConsensusDowningProvider : IDowningProvider
+internal sealed class ConsensusDowningProvider : IDowningProvider
 {
     internal const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
 

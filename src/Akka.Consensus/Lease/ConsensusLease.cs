@@ -15,7 +15,7 @@ namespace Akka.Consensus.Lease;
 /// The holder is this object, through its client's session, not every process with the same owner name. A process that restarts at the same
 /// address therefore waits until the old process's session has expired.
 /// </remarks>
-public sealed class ConsensusLease : Coordination.Lease
+internal sealed class ConsensusLease : Coordination.Lease
 {
     /// <summary>
     /// The prefix of the name of a lease's lock. <see cref="IReplicatedLocks.Get"/> rejects such names, so no lock of an application is the

@@ -235,7 +235,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
 /// <summary>Creates the extension.</summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ReplicatedLocksProvider : ExtensionIdProvider<ReplicatedLocks>
+internal sealed class ReplicatedLocksProvider : ExtensionIdProvider<ReplicatedLocks>
 {
     /// <inheritdoc/>
     public override ReplicatedLocks CreateExtension(ExtendedActorSystem system) => new(system);

@@ -88,7 +88,7 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
 
 /// <summary>Creates the extension.</summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ConsensusRegisterProvider : ExtensionIdProvider<ConsensusRegister>
+internal sealed class ConsensusRegisterProvider : ExtensionIdProvider<ConsensusRegister>
 {
     /// <inheritdoc/>
     public override ConsensusRegister CreateExtension(ExtendedActorSystem system) => new(Requests.Get(system));

@@ -9,7 +9,7 @@ namespace Akka.Consensus;
 /// <summary>
 /// Prevents that a voter's port is opened to a network by accident. Anyone who can connect to it can vote, lead and take locks.
 /// </summary>
-public static class PlaintextListening
+internal static class PlaintextListening
 {
     private const string AllowKey = "akka.consensus.allow-plaintext";
     private const string Generate = "Generate it with \"openssl rand -base64 32\".";

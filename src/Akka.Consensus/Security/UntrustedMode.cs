@@ -16,7 +16,7 @@ namespace Akka.Consensus;
 /// last two, the members have <c>akka.consensus.group-key</c>: a message in a member's name counts only if it is encrypted with this key,
 /// and no other process can read it.
 /// </remarks>
-public static class UntrustedMode
+internal static class UntrustedMode
 {
     /// <summary>
     /// The paths that Akka.Cluster, its remote death watch and Distributed PubSub reach by actor selection on other nodes.

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Serialization;
 /// a version. So a node can read what an older version wrote, and types can be moved or renamed.
 /// </summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ConsensusSerializer : SerializerWithStringManifest
+internal sealed class ConsensusSerializer : SerializerWithStringManifest
 {
     internal const int Id = 2711;
     internal const string PacketManifest = "M1";

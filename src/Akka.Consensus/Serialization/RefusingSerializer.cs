@@ -18,7 +18,7 @@ namespace Akka.Consensus.Serialization;
 /// <c>akka.actor.serialization-settings.json.allow-stored = on</c>, journals and snapshot stores can still use JSON.
 /// </remarks>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class RefusingSerializer : Serializer
+internal sealed class RefusingSerializer : Serializer
 {
     /// <summary>The key, in the settings of the JSON serializer, that allows JSON in storage.</summary>
     internal const string AllowStored = "allow-stored";

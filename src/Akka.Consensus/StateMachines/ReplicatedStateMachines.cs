@@ -184,7 +184,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
 
 /// <summary>Creates the extension.</summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ReplicatedStateMachinesProvider : ExtensionIdProvider<ReplicatedStateMachines>
+internal sealed class ReplicatedStateMachinesProvider : ExtensionIdProvider<ReplicatedStateMachines>
 {
     /// <inheritdoc/>
     public override ReplicatedStateMachines CreateExtension(ExtendedActorSystem system) => new(system);

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Telemetry;
 /// The <see cref="System.Diagnostics.Metrics.Meter"/> and the <see cref="System.Diagnostics.ActivitySource"/> of this library. They cost
 /// almost nothing while no listener is attached.
 /// </summary>
-public static class ConsensusTelemetry
+internal static class ConsensusTelemetry
 {
     /// <summary>The name of both: pass it to <c>AddMeter</c> and <c>AddSource</c> of OpenTelemetry.</summary>
     public const string Name = "Akka.Consensus";

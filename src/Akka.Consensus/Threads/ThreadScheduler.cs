@@ -17,7 +17,7 @@ namespace Akka.Consensus.Threads;
 /// <param name="config">The configuration of the ActorSystem.</param>
 /// <param name="log">Logs the exceptions that scheduled actions throw.</param>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
+internal sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, IDisposable
 {
     private readonly TimerThread _alarm = new("akka.scheduler",

@@ -16,7 +16,7 @@ namespace Akka.Consensus.Threads;
 /// <param name="config">The dispatcher's configuration.</param>
 /// <param name="prerequisites">The prerequisites that Akka passes to every dispatcher.</param>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ThreadsExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+internal sealed class ThreadsExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {
     /// <inheritdoc/>

@@ -299,7 +299,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
 
 /// <summary>Creates the extension.</summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class AtomicCommitProvider : ExtensionIdProvider<AtomicCommit>
+internal sealed class AtomicCommitProvider : ExtensionIdProvider<AtomicCommit>
 {
     /// <inheritdoc/>
     public override AtomicCommit CreateExtension(ExtendedActorSystem system) => new(system);
