@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Serialization;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Migrations;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Google.Protobuf.Collections;

@@ -1,5 +1,5 @@
-using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Migrations;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;

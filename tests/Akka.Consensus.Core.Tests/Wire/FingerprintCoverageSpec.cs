@@ -1,6 +1,6 @@
 using System.Runtime.Serialization;
-using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Migrations;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;

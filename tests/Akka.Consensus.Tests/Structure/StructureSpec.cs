@@ -32,7 +32,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Sessions", "Driver"],
             ["StateMachines"],
             ["Locks"],
-            ["Replica", "Format1", "Downing"],
+            ["Replica", "Migrations", "Downing"],
             ["Leader"],
             ["AtomicCommit", "Administration"],
             ["Authorization"],

@@ -3,7 +3,7 @@ using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 
-namespace Akka.Consensus.Core.Format1;
+namespace Akka.Consensus.Core.Migrations;
 
 /// <summary>
 /// An entry of format 1, that of the first release. Commands had no secrets then, and their fingerprints differ from today's. Snapshots and

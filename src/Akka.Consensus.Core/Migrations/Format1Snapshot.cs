@@ -1,6 +1,6 @@
 using Akka.Consensus.Core.Support;
 
-namespace Akka.Consensus.Core.Format1;
+namespace Akka.Consensus.Core.Migrations;
 
 /// <summary>Translates a snapshot of format 1, that of the first release, into the layout of format 2, field by field.</summary>
 internal sealed class Format1Snapshot
