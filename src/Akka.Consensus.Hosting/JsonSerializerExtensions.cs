@@ -12,7 +12,7 @@ public static class JsonSerializerExtensions
 {
     private const int LastOfAkka = 40;
 
-    // Akka.NET 1.6 uses further ids. Release 0.7 has accepted them, so journals may have them.
+    // Akka.NET 1.6 uses further ids. Journals that release 0.7 wrote may have them.
     private const int LastReservedByAkka = 100;
 
     // Akka.Consensus.Replication registers its serializer only when the maps start.

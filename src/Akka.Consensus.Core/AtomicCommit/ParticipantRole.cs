@@ -611,7 +611,7 @@ internal class ParticipantRole : IRole
             return;
         (branch.Request, branch.Detail) = (request, DetailOf(branch, AbortCause.None, result));
 
-        // Release 0.6 may have prepared the next attempt before an aborted one was undone.
+        // In events of release 0.6, the next attempt may be prepared before an aborted one is undone.
         if (branch.IsInDoubt || (branch.Decision == Decision.Abort && Attempts.Of(request.Key) is null))
             Attempts.Add(branch);
     }

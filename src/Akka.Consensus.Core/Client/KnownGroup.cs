@@ -30,7 +30,7 @@ internal class KnownGroup
     /// <summary>Judges the stamp of an answer, and remembers the group.</summary>
     public Kinship Meet(Stamp? stamp, IMessage answer)
     {
-        // Version 1 has no stamp. A node that joins may apply a log before it knows whose that is.
+        // A node that joins may apply a log before it knows whose that is.
         if (stamp?.Group is null)
             return stamp is not null && answer is SessionOpened or ReplicaAnswer ? Kinship.Outdated : Kinship.Own;
         var kinship = Own is null ? Kinship.Own : Judge(Own, stamp);

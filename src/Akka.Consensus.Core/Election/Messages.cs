@@ -39,7 +39,7 @@ internal sealed record HealthReport(LogIndex Applied, bool IsHalted, IReadOnlyLi
     /// <inheritdoc cref="Hello.Zone"/>
     public string Zone { get; init; } = "";
 
-    /// <summary>Whether the node's settings allow it to bootstrap a group; false before release 0.6.</summary>
+    /// <summary>Whether the node's settings allow it to bootstrap a group.</summary>
     public bool MayBootstrap { get; init; }
 }
 

@@ -18,7 +18,7 @@ namespace Akka.Consensus.Core.Leader;
 /// </remarks>
 internal class SessionFallback(GroupSettings settings)
 {
-    // In election timeouts. Acceptors of release 0.8 do not answer after a stop-sign, so a former leader may never hear of its successor.
+    // In election timeouts. A former leader may never learn of its successor, so it stops asking.
     private const int TimeoutsToAsk = 10;
 
     // In election timeouts. A client that gets its answers here sends a keep-alive more often than this.

@@ -3,8 +3,8 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>
-/// Who asks for a lock, for people. It is no part of the replicated state: an earlier release drops it, and a snapshot lacks it. So no
-/// fingerprint, limit or decision may depend on it.
+/// Who asks for a lock, for people. It is no part of the replicated state: a snapshot lacks it. So no fingerprint,
+/// limit or decision may depend on it.
 /// </summary>
 /// <param name="Label">The caller's own words, or the path of its actor.</param>
 /// <param name="Trace">The id of the caller's trace.</param>

@@ -120,7 +120,7 @@ internal sealed record KeptBack(FencingToken Token, string Client, TimeSpan Dura
 internal sealed record EventQueryAnswer(long Id, EventPosition Since, EventPosition UpTo, IReadOnlyList<LockEvent> Events, bool IsComplete)
     : ReplicaAnswer, IQueryAnswer
 {
-    /// <summary>For each event, how long ago the node applied it; null if it was catching up. Empty from an earlier release.</summary>
+    /// <summary>For each event, how long ago the node applied it; null if it was catching up.</summary>
     public IReadOnlyList<TimeSpan?> Ages { get; init; } = [];
 }
 

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.Locks;
 
 /// <summary>A request of a session about locks.</summary>
 /// <remarks>
-/// Earlier releases cannot apply an unknown request, so a new kind needs a new format. <c>git grep ForceRelease</c> shows an example of
+/// A node cannot apply a request that it does not know, so a new kind needs a new format. <c>git grep ForceRelease</c> shows an example of
 /// each step:
 /// <list type="number">
 /// <item>Add the record, with <c>Size</c>, <c>IsBounded</c>, and an <c>AddTo</c> that begins with an unused number. Set

@@ -66,7 +66,7 @@ internal sealed record MembershipNotice(long Configuration, long? Journal) : IMe
 /// <param name="IsMember">Whether it is, or was, a member of some group.</param>
 internal sealed record MemberReport(long Journal, LogIndex Applied, bool IsMember) : IMessage
 {
-    /// <summary>Its version. Version 2 sends none.</summary>
+    /// <summary>The newest format that it supports.</summary>
     public int Version { get; init; } = Versions.Second;
 
     /// <summary>Its version of the product; empty before format 4.</summary>

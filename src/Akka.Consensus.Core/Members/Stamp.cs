@@ -1,7 +1,7 @@
 namespace Akka.Consensus.Core.Members;
 
 /// <summary>Says, on each message between members, to which group the sender belongs, and which version it has.</summary>
-/// <param name="Group">The group; null if the sender has not been added to one, or has version 1.</param>
+/// <param name="Group">The group; null if the sender has not been added to one.</param>
 /// <param name="Epoch">The group's epoch.</param>
 /// <param name="Level">The group's level.</param>
 /// <param name="Version">The sender's version.</param>
@@ -19,7 +19,7 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>Whether the sender is a restored node that cannot rule out that it is in the Akka cluster of its original.</summary>
     public bool IsProvisional { get; init; }
 
-    /// <summary>Stands for the stamp of version 1, which sends none. Clients and participants need no stamp.</summary>
+    /// <summary>Stands for a missing stamp, so that its node is refused as too old. Clients and participants need no stamp.</summary>
     public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
 
     /// <summary>The stamp of a node of this build.</summary>

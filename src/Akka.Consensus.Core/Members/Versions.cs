@@ -3,8 +3,8 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.Members;
 
 /// <summary>
-/// The versions of what nodes store and send. A node reads what earlier versions have stored, and talks to the version before its own. It
-/// writes the formats of the group's <see cref="Membership.Level"/>, which the leader raises when every member has the new version.
+/// The versions of what nodes store and send. A node reads what all versions have stored, and refuses nodes below <see cref="Oldest"/>.
+/// It writes the formats of the group's <see cref="Membership.Level"/>, which the leader raises when every member has the new version.
 /// </summary>
 internal static class Versions
 {

@@ -55,7 +55,7 @@ internal sealed record SeatTable
     public ImmutableArray<NodeId> Former { get; init; } = [];
 
     /// <summary>The last loss of rows; null if none was noticed, or an operator has cleared it.</summary>
-    /// <remarks>It follows the seats in the row, where release 0.8 ignores it.</remarks>
+    /// <remarks>It follows the seats in the row. Rows of release 0.8 end before it.</remarks>
     public DataLoss? Loss { get; init; }
 
     /// <summary>The number of the row that would change this table.</summary>

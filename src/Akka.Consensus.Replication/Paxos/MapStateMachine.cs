@@ -14,8 +14,7 @@ namespace Akka.Consensus.Replication.Paxos;
 
 /// <summary>A map as a state machine of the replicated log. Voters create it by its name: see <c>akka.consensus.maps</c>.</summary>
 /// <remarks>
-/// Version 1 is that of 94e72c09, whose voters may apply the same log: every write is a plain one, every query reads one key, and there is
-/// no history.
+/// Logs of format 2 are replayed with version 1: every write is a plain one, every query reads one key, and there is no history.
 /// </remarks>
 internal sealed class MapStateMachine
     : IReplicatedStateMachine, IVersionedStateMachine, ISelfFreezing, ISessionStateMachine, IWatchableStateMachine,
@@ -62,7 +61,7 @@ internal sealed class MapStateMachine
         var result = parsed.FindConflict(key => _keys.Find(key)?.Version ?? 0) ?? Run(parsed);
         return result.Failure == Failure.None || parsed.KnowsFailures
             ? result.ToByteArray()
-            : throw new InvalidOperationException($"the map refused a write ({result.Failure}) from a client of an older release");
+            : throw new InvalidOperationException($"The map refused a write ({result.Failure}), and its sender cannot read refusals.");
     }
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)

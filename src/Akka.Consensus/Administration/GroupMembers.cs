@@ -28,6 +28,6 @@ public sealed record GroupMember(string Id, MemberRole Role, long Since, bool An
     /// <summary>Whether the member does its part.</summary>
     public MemberHealth Health { get; init; }
 
-    /// <summary>The version that the member runs; null if it is unreachable, or the leader runs a release before 0.4.</summary>
+    /// <summary>The version that the member runs; null if it is unreachable.</summary>
     public string? Version { get; init; }
 }

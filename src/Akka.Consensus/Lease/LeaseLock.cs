@@ -19,7 +19,8 @@ internal sealed class LeaseLock(ActorSystem system, string lease, string? unique
 {
     private static readonly LockOptions Standby = new() { IsStandby = true };
 
-    // Release 0.4 takes only the first lock, exclusively. Holding it in shared mode excludes that release, but no other role.
+    // A member with another downing provider has no unique name, and takes only the first lock, exclusively. Holding that lock in shared
+    // mode excludes such a member, but no other role. Otherwise a singleton could run twice while a cluster changes to our provider.
     private readonly Acquire _request = uniqueName is null
         ? new(LockOf(system, lease), Waits: false)
         : new(LockOf(system, lease), Waits: false) { Mode = LockMode.Shared, Others = [new(LockOf(system, uniqueName))] };

@@ -32,7 +32,7 @@ internal sealed record Packet(RoleAddress From, IMessage Message) : Event.IDeadL
     /// <summary>Whether the sender is a participant in a cluster. Without it, a node of 1.0 sends it each message twice.</summary>
     public bool HasRelay { get; init; }
 
-    /// <summary>The group and version of the sender; null from clients, participants, and nodes of version 1.</summary>
+    /// <summary>The group and version of the sender; null from clients and participants.</summary>
     public Stamp? Stamp { get; init; }
 
     /// <summary>
@@ -45,8 +45,8 @@ internal sealed record Packet(RoleAddress From, IMessage Message) : Event.IDeadL
     public bool IsSealed => ReferenceEquals(Proof, FromAMember);
 
     /// <summary>
-    /// The <see cref="FingerprintOf"/> the process that sealed the message; 0 from version 1. The sender that Akka names is not sealed:
-    /// whoever has got the message can send it again from elsewhere.
+    /// The <see cref="FingerprintOf"/> the process that sealed the message. The sender that Akka names is not sealed: whoever has got
+    /// the message can send it again from elsewhere.
     /// </summary>
     public ulong SealedAt { get; private init; }
 

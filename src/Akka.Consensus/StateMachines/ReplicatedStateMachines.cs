@@ -147,7 +147,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
             + "Run `akka-consensus state-machines` to see why.",
         Refusal.Version =>
             $"Version {_version} of the state machine '{name}' is not in effect. Every voter must be running with that version.",
-        _ => $"The voters have no state machine '{name}'{(_version > 1 ? ", or are older than release 0.3" : "")}. "
+        _ => $"The voters have no state machine '{name}'. "
             + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
                 ? "Configure the map on every voter, with the strategy paxos."
                 : "Register it on every voter, in akka.consensus.state-machines or a StateMachineSetup."),

@@ -10,7 +10,7 @@ internal sealed record ExpiryDue : IMessage;
 /// <para>
 /// <see cref="ForgottenSerials"/> stands for the dropped outcomes, so none of their transactions is carried out again. But it also covers
 /// lower serial numbers that the entity has never seen. Expiry writes no row, so another instance may still take such a transaction for
-/// new, and vote yes: a successor, one with another clock, or one of release 0.6.
+/// new, and vote yes: a successor, or one with another clock.
 /// </para>
 /// <para>
 /// So before an entity answers a message about a transaction that it may have forgotten, it stores a seal: the refusal of a transaction

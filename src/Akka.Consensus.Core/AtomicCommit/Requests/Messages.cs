@@ -14,7 +14,7 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 /// <param name="HadConflict">Whether a conflict has aborted an earlier attempt.</param>
 internal sealed record RequestTag(UInt128 Key, ulong Digest, long Timestamp, bool IsRepeatable, bool HadConflict = false)
 {
-    /// <summary>The tokens of the <see cref="RequestBarriers"/> that the call has met. Empty from 0.6, which cannot learn any.</summary>
+    /// <summary>The tokens of the <see cref="RequestBarriers"/> that the call has met.</summary>
     public IReadOnlyList<long> Barriers { get; init; } = [];
 
     /// <summary>The request's id if it is too long to be part of an attempt's: see <see cref="AttemptIds"/>.</summary>

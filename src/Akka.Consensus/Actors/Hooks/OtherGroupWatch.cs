@@ -43,7 +43,7 @@ internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggi
         ? packet.IsSealed && packet.SealedAt == Packet.FingerprintOf(place)
         : _peers.Discovery.Candidates.Contains(place);
 
-    /// <summary>Only a heartbeat is answered, so the exchange ends. A replaced node of format 3 stops only for a heartbeat.</summary>
+    /// <summary>Only a heartbeat is answered, so the exchange ends. A replaced node gets one too, which stops it in any format.</summary>
     private void Answer(Packet packet, IActorRef sender, Stamp own)
     {
         IMessage answer = own.Succeeds(packet.Stamp!) && _peers.Identity.Knows(packet.From.Node)

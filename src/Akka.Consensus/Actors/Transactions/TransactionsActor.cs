@@ -86,7 +86,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
             return;
         _hadProblems = problems.Count > 0;
 
-        // It is sent as from a participant, which only a member can be. Release 0.5 ignores it.
+        // It is sent as from a participant, which only a member can be.
         var from = new RoleAddress(Role.Participant, Self.Path.ToStringWithAddress(self));
         var report = new Packet(from, new TransactionList($"{self}", []) { Problems = problems }).Local().For(Receiver);
         foreach (var node in _peers.Participants.RelaysAt(_peers.Places.Append(self).Distinct()))

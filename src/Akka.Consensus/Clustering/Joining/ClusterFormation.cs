@@ -114,7 +114,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         void Announce() => announce($"No voter is in an Akka cluster, so {id} forms one.");
     }
 
-    /// <summary>The leader steps in if the first name does nothing, as with an earlier release. The name a-2 precedes a-10.</summary>
+    /// <summary>The leader steps in if the first name does nothing. The name a-2 precedes a-10.</summary>
     private bool IsFounder(string id, GroupStatus status)
     {
         _mayFormFor.Start();

@@ -15,7 +15,7 @@ internal static class AttemptIds
     public static TransactionId Of(TransactionId request, long suffix) =>
         new($"{PlainText.Shorten(request.Value, MaxPrefix)}.{suffix:x16}");
 
-    /// <summary>The id that the caller knows. If a node of 0.6 has passed the attempt on, a long id is cut short.</summary>
+    /// <summary>The id that the caller knows. In events of release 0.6, a long id is cut short.</summary>
     /// <remarks>The first attempt of a generated id has that id itself, which contains no period.</remarks>
     public static TransactionId RequestOf(TransactionId id, RequestTag? request) => request switch
     {
