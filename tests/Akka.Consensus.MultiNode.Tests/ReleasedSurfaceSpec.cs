@@ -12,15 +12,17 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// What scripts, configurations and dashboards rely on, and no analyzer sees. Each line of <c>released.txt</c> must hold for ever. For a
-/// release, run this spec with AKKA_CONSENSUS_RELEASE=1, which appends what is new.
+/// What scripts, configurations and dashboards rely on, and no analyzer sees. <c>released.txt</c> records it, so that nothing goes by
+/// accident. A program that follows the manual of 1.0 must keep working: delete a line that it needs only where users gain, and put the
+/// upgrade step into the changelog. Any other line may be deleted freely. For a release, run this spec with AKKA_CONSENSUS_RELEASE=1,
+/// which appends what is new.
 /// </summary>
 public sealed partial class ReleasedSurfaceSpec
 {
     private const string TypePrefix = "type ";
 
     [Fact]
-    public void Everything_that_was_released_should_still_be_there()
+    public void Everything_that_is_recorded_as_released_should_be_there()
     {
         var file = Path.Combine(Repository.Root, "tests", "Akka.Consensus.MultiNode.Tests", "released.txt");
         string[] present =
@@ -38,11 +40,6 @@ public sealed partial class ReleasedSurfaceSpec
 
         Assert.Empty(gone);
     }
-
-    /// <summary>With such a line, the analyzer would let a released member go.</summary>
-    [Fact]
-    public void No_released_member_should_be_marked_as_removed() => Assert.DoesNotContain(
-        Sources("PublicAPI.*.txt").SelectMany(File.ReadLines), line => line.StartsWith("*REMOVED*", StringComparison.Ordinal));
 
     private static IEnumerable<string> CommandsOf(Command command, string path) =>
     [
