@@ -15,20 +15,7 @@ internal static class UnknownKeys
         supervisor-strategy
         """);
 
-    /// <summary>What only the first release read. Its journal was that of Akka.Persistence.Sql.</summary>
-    private static readonly string[] Retired =
-    [
-        "journal-dispatcher", "client.cluster-client",
-        .. Below("snapshot-store", "auto-initialize materializer-dispatcher plugin-id read-isolation-level use-clone-connection"),
-        .. Below("journal", """
-            auto-initialize batch-size buffer-size dao db-round-trip-max-batch-size db-round-trip-max-tag-batch-size default
-            delete-compatibility-mode initialization-retry-delay materializer-dispatcher max-row-by-row-size parallelism plugin-id
-            postgresql prefer-parameters-on-multirow-insert provider-name read-isolation-level replay-batch-size sqlite table-mapping
-            tag-separator tag-write-mode use-clone-connection warn-on-auto-init-fail write-isolation-level
-            """),
-    ];
-
-    private static readonly string[] Unchecked = [.. Foreign, .. OfPersistence, .. Retired];
+    private static readonly string[] Unchecked = [.. Foreign, .. OfPersistence];
 
     public static void Refuse(Config actual, Config known)
     {

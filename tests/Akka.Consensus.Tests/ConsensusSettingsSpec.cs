@@ -141,14 +141,9 @@ public sealed partial class ConsensusSettingsSpec
         Assert.Contains(answer, refusal.Message, StringComparison.Ordinal);
     }
 
-    [Theory(DisplayName = "Keys that Akka.Persistence reads, or that a released version knew, should be accepted and change nothing")]
-    [InlineData("journal.replay-filter.window-size = 50")]
-    [InlineData("journal { batch-size = 100, parallelism = 1, table-mapping = default }")]
-    [InlineData("journal-dispatcher.dedicated-thread-pool.thread-count = 4")]
-    [InlineData("snapshot-store.auto-initialize = on")]
-    [InlineData("client.cluster-client.buffer-size = 128")]
-    public void Keys_of_others_and_of_released_versions_should_be_accepted(string setting) =>
-        Assert.Equal(Everything(Create("")), Everything(Create(setting)));
+    [Fact]
+    public void A_key_that_Akka_Persistence_reads_should_be_accepted() =>
+        Assert.Equal(Everything(Create("")), Everything(Create("journal.replay-filter.window-size = 50")));
 
     [GeneratedRegex(@"^[\d.]+(ms|s|m|h|d)$")]
     private static partial Regex Duration();
