@@ -123,7 +123,7 @@ internal sealed class HostSetup : Setup
         if (!own.HasPath("akka.version"))
             return Config.Empty;
         var akkas = ConfigurationFactory.Default();
-        return MisplacedSettings.Leaves(defaults.Root, []).Select(leaf => string.Join('.', leaf.Path))
+        return defaults.Leaves().Select(leaf => leaf.Path)
             .Where(key => akkas.GetString(key) is { } value && value == own.GetString(key))
             .Aggregate(new Hocon(""), (hocon, key) => hocon.Add(key, defaults.GetString(key))).ToConfig();
     }

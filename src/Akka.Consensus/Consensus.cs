@@ -29,7 +29,7 @@ public sealed class Consensus : IExtension
         Settings = ConsensusSettings.Create(system.Settings.Config);
         HostCheck.Run(system);
         var unexpanded = DataDirectoryPath.Warnings(system.Settings.Config, "data-dir", "witness-dir");
-        foreach (var warning in MisplacedSettings.Warnings(system.Settings.Config).Concat(unexpanded))
+        foreach (var warning in UnknownKeys.Warnings(system.Settings.Config).Concat(unexpanded))
             system.ConsensusLog().Warning("{0}", warning);
         TransportCheck.Require(system);
         ListenerFailures.LogTo(system);

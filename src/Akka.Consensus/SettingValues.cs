@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 
 namespace Akka.Consensus;
 
@@ -8,6 +9,9 @@ internal static class SettingValues
 {
     /// <summary>Tells a user how to write a duration.</summary>
     public const string DurationHint = "write it like 500ms, 30s, 2min, 1m30s or 00:00:10";
+
+    // A substitution can make an object contain itself.
+    private const int MaxDepth = 8;
 
     // TimeSpan.Parse would read "24:00:00" as 24 days.
     private static readonly string[] ClockFormats =
@@ -65,6 +69,13 @@ internal static class SettingValues
     public static IEnumerable<string> GetItems(this Config config, string key) =>
         (config.GetString(key, null) is { Length: > 0 } one ? [one] : config.GetStringList(key, []))
             .SelectMany(item => item.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+
+    /// <summary>The values that are not objects. In a path, a key that contains a dot has quotation marks, as it had in HOCON.</summary>
+    public static IEnumerable<(string Path, HoconValue Value)> Leaves(this Config config) => Leaves(config.Root, []);
+
+    private static IEnumerable<(string, HoconValue)> Leaves(HoconValue value, string[] keys) => value.IsObject() && keys.Length < MaxDepth
+        ? value.GetObject().Items.SelectMany(item => Leaves(item.Value, [.. keys, item.Key.Contains('.') ? Quoted(item.Key) : item.Key]))
+        : keys.Length == 0 ? [] : [(string.Join('.', keys), value)];
 
     private static ReadOnlySpan<char> Take(scoped ref ReadOnlySpan<char> rest, Func<char, bool> belongs)
     {

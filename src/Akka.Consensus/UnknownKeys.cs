@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
 
 namespace Akka.Consensus;
 
@@ -19,41 +18,25 @@ internal static class UnknownKeys
 
     public static void Refuse(Config actual, Config known)
     {
-        var keys = Keys(known.Root, "").ToHashSet(StringComparer.Ordinal);
-        foreach (var key in Keys(actual.Root, ""))
+        var keys = known.Leaves().Select(leaf => leaf.Path).ToHashSet(StringComparer.Ordinal);
+        foreach (var (key, _) in actual.Leaves())
         {
             if (keys.Contains(key) || Unchecked.Any(f => key == f || key.StartsWith(f + ".", StringComparison.Ordinal)))
                 continue;
-            throw new ConsensusConfigurationException($"akka.consensus.{key} is not a setting. {Suggestion(key, keys)}");
+            throw new ConsensusConfigurationException(
+                $"akka.consensus.{key} is not a setting. Correct or remove it. The library's reference.conf lists all settings.");
         }
+    }
+
+    /// <summary>A warning for each known key that this kind of node does not read.</summary>
+    public static IEnumerable<string> Warnings(Config system)
+    {
+        const string Voters = "akka.consensus.voters";
+        var hasFixedId = system.GetString("akka.consensus.node-id", "") is [_, ..] && system.GetString("akka.consensus.name", "") is "";
+        if (hasFixedId && system.GetInt(Voters) != ReferenceConfig.Read().GetInt(Voters))
+            yield return $"The setting {Voters} has no effect on a node with a node-id. Change the voters with `akka-consensus members`.";
     }
 
     private static string[] Below(string section, string keys) =>
         [.. keys.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(key => $"{section}.{key}")];
-
-    /// <summary>
-    /// Suggests the keys of the same name in other sections. Otherwise it suggests the key with the longest common prefix, since most
-    /// mistakes are at the end of a key.
-    /// </summary>
-    private static string Suggestion(string key, IReadOnlyCollection<string> known)
-    {
-        var namesakes = known.Where(k => NameOf(k) == NameOf(key)).Order(StringComparer.Ordinal).ToList();
-        if (namesakes.Count > 0)
-            return $"Did you mean {string.Join(" or ", namesakes.Select(k => $"akka.consensus.{k}"))}?";
-        var nearest = known.Order(StringComparer.Ordinal).MaxBy(k => Alike(key, k))!;
-        return Alike(key, nearest) > key.LastIndexOf('.') + 1
-            ? $"Did you mean akka.consensus.{nearest}?"
-            : "The library's reference.conf lists all settings.";
-    }
-
-    private static string NameOf(string key) => key[(key.LastIndexOf('.') + 1)..];
-
-    private static int Alike(string left, string right) => left.Zip(right).TakeWhile(pair => pair.Item1 == pair.Item2).Count();
-
-    private static IEnumerable<string> Keys(HoconValue value, string path)
-    {
-        if (!value.IsObject())
-            return [path];
-        return value.GetObject().Items.SelectMany(item => Keys(item.Value, path.Length == 0 ? item.Key : $"{path}.{item.Key}"));
-    }
 }

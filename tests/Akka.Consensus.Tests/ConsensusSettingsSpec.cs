@@ -127,18 +127,15 @@ public sealed partial class ConsensusSettingsSpec
         Assert.InRange(Durations.Count, 15, Known.Length);
     }
 
-    [Theory(DisplayName = "The error for a misspelled key should suggest the intended key")]
-    [InlineData("election-time = 2s", "akka.consensus.election-timeout?")]
-    [InlineData("client.sesion-ttl = 2s", "akka.consensus.client.session-ttl?")]
-    [InlineData("takeover-wait = 30s", "akka.consensus.seats.takeover-wait?")]
-    [InlineData("seats.session-ttl = 30s", "akka.consensus.client.session-ttl?")]
-    [InlineData("journal.stor = sqlite", "akka.consensus.journal.store?")]
-    [InlineData("xxx = 1", "reference.conf")]
-    public void A_mistake_in_a_key_should_be_answered_with_the_key_that_was_meant(string mistake, string answer)
+    [Theory]
+    [InlineData("election-time")]
+    [InlineData("seats.session-ttl")]
+    [InlineData("\"client.session-ttl\"")]
+    public void An_unknown_key_should_be_refused_by_its_name(string key)
     {
-        var refusal = Assert.Throws<ConsensusConfigurationException>(() => Create(mistake));
+        var refusal = Assert.Throws<ConsensusConfigurationException>(() => Create($"{key} = 2s"));
 
-        Assert.Contains(answer, refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"akka.consensus.{key} is not a setting.", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -103,7 +103,6 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         var join = start == NodeStart.AsConfigured ? Config.Empty : ConfigurationFactory.ParseString(LocalCluster.JoinSetting);
         var below = HoconFiles.Stack(join, tls, given, HoconFiles.Node(), id is null ? NamedDefaults(folder) : LocalDefaults(id));
         ConsensusSettings.Create(below.WithFallback(Consensus.DefaultConfig()));
-        MisplacedSettings.RefuseUnprotected(below);
         var hasPeers = !HostAndPort.ListOf(below, PeersKey).IsEmpty;
         string[] needed =
             [$"{Tcp}.hostname", $"{Tcp}.port", hasPeers ? PeersKey : SeedsKey, id is null ? NameKey : "akka.consensus.members"];

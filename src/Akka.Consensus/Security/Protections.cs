@@ -1,5 +1,6 @@
 using System.Collections;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Consensus;
@@ -18,7 +19,7 @@ internal static class Protections
     /// <exception cref="ConsensusConfigurationException">A protection is missing, ignored or weak.</exception>
     public static void Require(Config system, DotNettySslSetup? tls = null)
     {
-        MisplacedSettings.RefuseUnprotected(system);
+        RefuseMisplaced(system);
 
         // A developer's machine may have the settings of production, which development mode does not read.
         if (!IsForDevelopment(system))
@@ -69,13 +70,42 @@ internal static class Protections
         }
     }
 
+    /// <summary>Refuses a protection that is missing because HOCON has it at a wrong path or in a wrong form.</summary>
+    private static void RefuseMisplaced(Config system)
+    {
+        foreach (var key in Keys.Where(key => IsMissing(system, key)))
+        {
+            if (system.Leaves().FirstOrDefault(leaf => Names(leaf.Path, key) && IsSet(leaf.Value)).Path is not { } path)
+                continue;
+            var form = key == AllowedNames ? "a list" : "one string";
+            throw new ConsensusConfigurationException($"The setting {path} has no effect, so this voter would have no {key}. "
+                + $"Set {Section}.{key} to {form}, or remove the setting.");
+        }
+    }
+
+    /// <summary>Whether a path can only mean this protection. An application or another module may have keys of the same name.</summary>
+    private static bool Names(string path, string key)
+    {
+        var words = Array.ConvertAll(path.Split('.'), Secrets.Letters);
+        var name = Array.ConvertAll(key.Split('.'), Secrets.Letters);
+        return words.AsSpan().EndsWith(name) && words[..^name.Length] switch
+        {
+            [] => key is Secrets.OperatorKey or Secrets.GroupKeyKey,
+            ["akka"] or ["consensus" or "akkaconsensus", ..] => true,
+            ["akka", .. var rest] => key == Secrets.OperatorKey || rest.Contains("consensus"),
+            _ => false,
+        };
+    }
+
+    private static bool IsSet(HoconValue value) => value.GetString() is [_, ..] || value.IsArray();
+
     private static void RefuseHidden(Config system)
     {
         foreach (var key in Keys.Where(key => IsMissing(system, key)))
         {
             for (var lower = system.Fallback; lower is not null; lower = lower.Fallback)
             {
-                if (lower.GetValue($"{Section}.{key}") is { } value && (value.GetString() is [_, ..] || value.GetArray().Count > 0))
+                if (lower.GetValue($"{Section}.{key}") is { } value && IsSet(value))
                 {
                     throw new ConsensusConfigurationException($"{Section}.{key} is empty, which hides the value of another option, file or "
                         + "variable. Remove the empty setting. To run without that protection, remove both.");

@@ -101,7 +101,7 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("akka.remote.dot-netty.tcp.port = http", "akka.remote.dot-netty.tcp.port: 'http' is not a number")]
     [InlineData("akka.cluster.seed-node-timeout = soon", "akka.cluster.seed-node-timeout: 'soon' is not a duration")]
     [InlineData("akka.consensus.publish-events = sure", "akka.consensus.publish-events")]
-    [InlineData("akka.consensus.electoin-timeout = 1s", "akka.consensus.election-timeout")]
+    [InlineData("akka.consensus.electoin-timeout = 1s", "akka.consensus.electoin-timeout is not a setting")]
     public void An_error_should_name_its_file_and_its_key(string text, string words)
     {
         var (wrong, right) = (Write("node.conf", text), Write("right.conf", "akka.loglevel = INFO"));
