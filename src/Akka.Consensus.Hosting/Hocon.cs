@@ -10,7 +10,7 @@ internal sealed class Hocon(string section)
 {
     private readonly StringBuilder _text = new();
 
-    public Hocon Add(string key, string? value) => value is null ? this : AddText(key, Quoted(value));
+    public Hocon Add(string key, string? value) => value is null ? this : AddText(key, SettingValues.Quoted(value));
 
     public Hocon Add(string key, bool? value) => value is { } given ? AddText(key, given ? "on" : "off") : this;
 
@@ -22,7 +22,7 @@ internal sealed class Hocon(string section)
     public Hocon AddOrOff(string key, TimeSpan? value) => value == Timeout.InfiniteTimeSpan ? Add(key, "off") : Add(key, value);
 
     public Hocon Add(string key, IReadOnlyList<string>? values) =>
-        values is null ? this : AddText(key, $"[{string.Join(", ", values.Select(Quoted))}]");
+        values is null ? this : AddText(key, $"[{string.Join(", ", values.Select(SettingValues.Quoted))}]");
 
     public Config ToConfig() => ConfigurationFactory.ParseString(_text.ToString());
 
@@ -31,7 +31,4 @@ internal sealed class Hocon(string section)
         _text.Append(section).Append(section.Length > 0 ? "." : "").Append(key).Append(" = ").Append(value).Append('\n');
         return this;
     }
-
-    private static string Quoted(string value) =>
-        '"' + value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal) + '"';
 }

@@ -36,7 +36,7 @@ internal sealed class ClusterConnection : IConnection
         var config = ConfigurationFactory.ParseString($$"""
             akka.remote.dot-netty.tcp { hostname = "{{OwnAddress(access.Contacts)}}", port = 0 }
             akka.consensus.client.contact-points = [{{points}}]
-            akka.consensus.group = {{HoconFiles.Quoted(access.Group)}}
+            akka.consensus.group = {{SettingValues.Quoted(access.Group)}}
             {{times?.Configuration}}
             """);
         return new ClusterConnection(ActorSystem.Create(access.Contacts[0].System,

@@ -1,5 +1,3 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using Akka.Configuration;
 
 namespace Akka.Consensus.Cli;
@@ -20,9 +18,6 @@ internal static class HoconFiles
     /// <summary>Combines several configurations. Earlier ones take precedence.</summary>
     public static Config Stack(params IEnumerable<Config> layers) =>
         layers.Where(layer => !layer.IsEmpty).Aggregate(Config.Empty, (above, below) => above.IsEmpty ? below : above.WithFallback(below));
-
-    /// <summary>A text as a quoted HOCON value.</summary>
-    public static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
     private static Config Shipped(string concern) =>
         ConfigurationFactory.ParseString(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "hocon", concern + ".conf")));

@@ -96,7 +96,7 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
         // An included file refers to its own keys first.
         var value = (entry.Scope.Length > 0 ? Find(index, entry.Scope + name) : null)
             ?? Find(index, name)
-            ?? (variables(name) is { } variable ? HoconFiles.Quoted(variable) : null);
+            ?? (variables(name) is { } variable ? SettingValues.Quoted(variable) : null);
         return value is not null || part.IsOptional
             ? value
             : throw Error(entry,

@@ -34,7 +34,7 @@ internal static partial class HoconValueText
 
             // Without quotes, a colon would end the text.
             var needsQuotes = !isInObject && first != '"' && word.Contains(':', StringComparison.Ordinal);
-            text.Append(needsQuotes ? token.Replace(word, HoconFiles.Quoted(word), StringComparison.Ordinal) : token);
+            text.Append(needsQuotes ? token.Replace(word, SettingValues.Quoted(word), StringComparison.Ordinal) : token);
             previous = word.Length > 0 ? word[^1] : first == '\n' ? first : previous;
         }
 

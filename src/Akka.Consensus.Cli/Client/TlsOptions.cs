@@ -98,7 +98,7 @@ internal sealed class TlsOptions
         if (password is not null)
             values[PasswordKey] = password;
         return ConfigurationFactory.ParseString(string.Join('\n',
-            values.Select(v => $"{SettingOf(v.Key)} = {HoconFiles.Quoted(v.Value)}")));
+            values.Select(v => $"{SettingOf(v.Key)} = {SettingValues.Quoted(v.Value)}")));
     }
 
     private static string SettingOf(string key) => $"{TlsSettings.Section}.{key}";

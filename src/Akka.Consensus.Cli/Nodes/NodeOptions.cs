@@ -99,6 +99,6 @@ internal sealed class NodeOptions
             ["remote.dot-netty.tcp.public-hostname"] = parsed.GetValue(_advertise),
         };
         return ConfigurationFactory.ParseString(
-            string.Concat(settings.Where(s => s.Value is not null).Select(s => $"akka.{s.Key} = {HoconFiles.Quoted(s.Value!)}\n")));
+            string.Concat(settings.Where(s => s.Value is not null).Select(s => $"akka.{s.Key} = {SettingValues.Quoted(s.Value!)}\n")));
     }
 }

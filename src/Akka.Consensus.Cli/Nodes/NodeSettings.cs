@@ -62,7 +62,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         id ??= given.GetString("akka.consensus.node-id", "");
         if ((id.Length == 0) == (given.GetString(NameKey, "").Length == 0))
             throw new CliException("The node needs either a Name or a NodeId. Give --name or --id.", ExitCodes.Usage);
-        var own = $"{DataKey} = {HoconFiles.Quoted(folder)}, akka.consensus.node-id = {HoconFiles.Quoted(id)}";
+        var own = $"{DataKey} = {SettingValues.Quoted(folder)}, akka.consensus.node-id = {SettingValues.Quoted(id)}";
         var config = HoconFiles.Stack(ConfigurationFactory.ParseString(own), given, Persistence.Sql.SqlPersistence.DefaultConfiguration);
         ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig()));
         config = Consensus.Identify(config);
@@ -127,7 +127,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     }
 
     private static Config NamedDefaults(string folder) =>
-        ConfigurationFactory.ParseString($"{Tcp}.port = {HostAndPort.UsualPort}, {DataKey} = {HoconFiles.Quoted(folder)}");
+        ConfigurationFactory.ParseString($"{Tcp}.port = {HostAndPort.UsualPort}, {DataKey} = {SettingValues.Quoted(folder)}");
 
     private static Config LocalDefaults(string id) =>
         LocalCluster.Default.Nodes.FirstOrDefault(node => node.Id == id) is { } node
@@ -143,9 +143,9 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         var seeds = below.GetStringList(SeedsKey, []).Where(seed => !IsSelf(SeedOf(seed, scheme), tcp)).ToList();
         var isAlone = id is null && seeds.Count == 0 && HostAndPort.ListOf(below, PeersKey).IsEmpty;
         return ConfigurationFactory.ParseString($"""
-            akka.consensus.node-id = {HoconFiles.Quoted(id ?? "")}
-            {DataKey} = {HoconFiles.Quoted(folder)}
-            {SeedsKey} = [{string.Join(", ", seeds.Select(HoconFiles.Quoted))}]
+            akka.consensus.node-id = {SettingValues.Quoted(id ?? "")}
+            {DataKey} = {SettingValues.Quoted(folder)}
+            {SeedsKey} = [{string.Join(", ", seeds.Select(SettingValues.Quoted))}]
             {(isAlone ? $"{PeersKey} = \"{TcpTransport.HostOf(PublicHostOf(tcp))}:{tcp.GetInt("port")}\"" : "")}
             """);
     }

@@ -149,7 +149,7 @@ public sealed class ComposeSpec
         {
             var path = Path.Combine(folder, name);
             File.WriteAllText(path, text);
-            return HoconFiles.Quoted(path);
+            return SettingValues.Quoted(path);
         }
     }
 }

@@ -50,7 +50,7 @@ internal static class BankNodeCommand
           sql {
             class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
             provider-name = "SQLite.MS"
-            connection-string = {{HoconFiles.Quoted($"Data Source={Path.Combine(folder, "bank.db")}")}}
+            connection-string = {{SettingValues.Quoted($"Data Source={Path.Combine(folder, "bank.db")}")}}
           }
         }
         """).WithFallback(Akka.Persistence.Sql.SqlPersistence.DefaultConfiguration);
