@@ -16,7 +16,7 @@ internal static class CertificateFiles
     {
         var certificate = Read(settings.Certificate, settings.NameOf("certificate"), () => IsPem(settings.Certificate)
             ? ReadPem(settings)
-            : Decrypt(settings, password => X509CertificateLoader.LoadPkcs12FromFile(settings.Certificate, password)));
+            : X509CertificateLoader.LoadPkcs12FromFile(settings.Certificate, settings.Password));
         var problem = !certificate.HasPrivateKey ? $"has no private key. Set {settings.NameOf("key")}"
             : certificate.NotAfter < DateTime.Now ? $"expired on {certificate.NotAfter.ToUniversalTime():u}. Renew it"
             : null;
@@ -28,7 +28,7 @@ internal static class CertificateFiles
     public static X509Certificate2Collection ReadChain(TlsSettings settings) => Read(settings.Certificate, settings.NameOf("certificate"),
         () => IsPem(settings.Certificate)
             ? ReadAllPem(settings.Certificate)
-            : Decrypt(settings, password => X509CertificateLoader.LoadPkcs12CollectionFromFile(settings.Certificate, password)));
+            : X509CertificateLoader.LoadPkcs12CollectionFromFile(settings.Certificate, settings.Password));
 
     /// <summary>Reads the authority's certificates: its roots and any intermediate ones.</summary>
     /// <exception cref="ConsensusConfigurationException">There is no self-signed certificate, or the file cannot be read.</exception>
@@ -55,7 +55,7 @@ internal static class CertificateFiles
         if (settings.Key.Length == 0 && !HasKey(key))
             return X509CertificateLoader.LoadCertificateFromFile(settings.Certificate);
         var certificate = settings.Password.Length > 0
-            ? Decrypt(settings, password => X509Certificate2.CreateFromEncryptedPemFile(settings.Certificate, password, key))
+            ? X509Certificate2.CreateFromEncryptedPemFile(settings.Certificate, settings.Password, key)
             : X509Certificate2.CreateFromPemFile(settings.Certificate, key);
         if (!OperatingSystem.IsWindows())
             return certificate;
@@ -63,19 +63,6 @@ internal static class CertificateFiles
         // On Windows, TLS needs a key from a system key store.
         using (certificate)
             return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
-    }
-
-    /// <summary>A password from a file may end with a line break, which OpenSSL did not count when it read the same file.</summary>
-    private static T Decrypt<T>(TlsSettings settings, Func<string, T> read)
-    {
-        try
-        {
-            return read(settings.Password);
-        }
-        catch (CryptographicException) when (settings.Password.EndsWith('\n'))
-        {
-            return read(settings.Password.TrimEnd('\r', '\n'));
-        }
     }
 
     private static X509Certificate2Collection ReadAllPem(string path)

@@ -95,6 +95,17 @@ public sealed class CertificateCheckSpec : IDisposable
         Assert.DoesNotContain('\n', refusal.Message);
     }
 
+    [Fact]
+    public void A_password_from_a_file_should_count_without_its_final_line_break()
+    {
+        using var own = _authority.Issue("own");
+        File.WriteAllBytes(PathOf("own.pfx"), own.Export(X509ContentType.Pkcs12, "secret"));
+
+        TlsSettings.RequireUsable(Config($"""
+            certificate = {Quoted(PathOf("own.pfx"))}, password = {Quoted("secret\r\n")}, authority = {Quoted(PathOf("authority.pem"))}
+            """));
+    }
+
     [Fact(DisplayName = "A running process should warn repeatedly about a certificate that expires soon, and not about others")]
     public async Task That_a_certificate_expires_should_be_said_again()
     {
