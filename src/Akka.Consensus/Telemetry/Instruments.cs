@@ -2,30 +2,10 @@ using System.Diagnostics.Metrics;
 
 namespace Akka.Consensus.Telemetry;
 
-/// <summary>Creates instruments. A listener that throws when an instrument is published does not prevent its creation.</summary>
-internal static class Instruments
-{
-    public static T? Make<T>(Meter meter, string name, Func<T> make)
-        where T : Instrument => ListenerFailures.Catch(make) ?? Find<T>(meter, name);
-
-    /// <summary>Finds an instrument whose constructor threw: it joins its meter before any listener is called.</summary>
-    private static T? Find<T>(Meter meter, string name)
-        where T : Instrument
-    {
-        T? found = null;
-        using var finder = new MeterListener
-        {
-            InstrumentPublished = (instrument, _) => found = instrument.Meter == meter && instrument.Name == name ? instrument as T : found,
-        };
-        finder.Start();
-        return found;
-    }
-}
-
 /// <summary>A counter that tolerates listeners that throw. Thread-safe.</summary>
 internal sealed class Tally(Meter meter, string name, string unit, string description)
 {
-    private readonly Counter<long>? _counter = Instruments.Make(meter, name, () => meter.CreateCounter<long>(name, unit, description));
+    private readonly Counter<long>? _counter = ListenerFailures.Catch(() => meter.CreateCounter<long>(name, unit, description));
 
     /// <summary>Whether a listener is attached.</summary>
     public bool Enabled => _counter is { Enabled: true };
@@ -56,7 +36,7 @@ internal sealed class DurationHistogram(Meter meter, string name, string descrip
             [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
     };
 
-    private readonly Histogram<double>? _histogram = Instruments.Make(meter, name,
+    private readonly Histogram<double>? _histogram = ListenerFailures.Catch(
         () => meter.CreateHistogram<double>(name, "s", description, tags: null, Advice));
 
     /// <summary>Whether a listener is attached.</summary>
