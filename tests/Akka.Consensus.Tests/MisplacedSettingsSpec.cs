@@ -53,6 +53,6 @@ public sealed class MisplacedSettingsSpec : TestBed
         new Journal.SoleVoter(Folder, further: ConfigurationFactory.ParseString($"consensus.operator-secret = {Secret}")));
 
     private static Config Parse(string hocon) => ConfigurationFactory
-        .ParseString($"akka.loglevel = INFO\n{hocon.Replace("= X", $"= {Secret}", StringComparison.Ordinal)}")
+        .ParseString("akka.remote.dot-netty.tcp.hostname = localhost\n" + hocon.Replace("= X", $"= {Secret}", StringComparison.Ordinal))
         .WithFallback(Consensus.DefaultConfig());
 }
