@@ -14,9 +14,13 @@ internal sealed record HoconEntry(string File, int Line, string Key, IReadOnlyLi
 }
 
 /// <summary>
-/// Lists the assignments of a HOCON file and of those that it includes. Akka's parser follows no include and reads no environment variable,
-/// and its errors name neither file nor key. So this finds only where each value begins and ends, and leaves the values to Akka.
+/// Lists the assignments of a HOCON file and of those that it includes. This finds only where each value begins and ends, and leaves the
+/// values to Akka.
 /// </summary>
+/// <remarks>
+/// Akka's parser cannot be given the whole file. It reads no environment variable, and silently drops settings after a surplus brace, an
+/// unclosed quotation mark or a key without a value. A dropped setting may be a secret.
+/// </remarks>
 internal sealed partial class HoconSource
 {
     private const int MaxDepth = 64;
@@ -33,7 +37,7 @@ internal sealed partial class HoconSource
         (_file, _entries, _includers) = (file, entries, includers);
         try
         {
-            _text = File.ReadAllText(file);
+            _text = LoneCarriageReturn().Replace(File.ReadAllText(file), "\n");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -60,6 +64,10 @@ internal sealed partial class HoconSource
 
     [GeneratedRegex(@"""([\w-]+)""|""(?:[^""\\]|\\.)*""")]
     private static partial Regex QuotedName();
+
+    // Editors show it as a line break, so it must end a comment. CR LF stays, because it may be part of a secret in triple quotes.
+    [GeneratedRegex(@"\r(?!\n)")]
+    private static partial Regex LoneCarriageReturn();
 
     private void ReadRoot(string prefix, int depth)
     {

@@ -22,6 +22,7 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = \"${HOST}\"", "${HOST}")]
     [InlineData("a = 00:00:10", "00:00:10")]
     [InlineData("\uFEFF{\r\n  \"a\": \"json\",\r\n  \"b\": [1, 2]\r\n}\r\n", "json")]
+    [InlineData("# a comment\ra = 1\rb = 2\r", "1")]
     [InlineData("a = before\ninclude \"other.conf\"", "included")]
     [InlineData("include required(file(\"other\"))\na = after", "after")]
     [InlineData("a = ${HOST}:4053", "10.0.0.7:4053")]
