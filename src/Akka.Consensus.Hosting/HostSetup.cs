@@ -3,11 +3,11 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Clustering;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats;
+using Akka.Consensus.Seats.Database;
 using Akka.Hosting;
 using Akka.Remote.Transport.DotNetty;
 

@@ -2,17 +2,15 @@ using Akka.Hosting;
 
 namespace Akka.Consensus.Hosting;
 
-/// <summary>Configures where a voter stores its journal. The default is a log file in the node's data directory.</summary>
+/// <summary>Names the database from which a voter imports its journal.</summary>
 public static class PostgresJournalExtensions
 {
     /// <summary>
-    /// Stores a voter's journal and snapshots in a PostgreSQL database. Each voter needs its own database: voters that share one
-    /// fail together. The application must reference the package Npgsql.
+    /// Copies a voter's journal and snapshot from its PostgreSQL database into its data directory at the first start. The node then uses
+    /// only that directory. The application must reference the package Npgsql.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
-    /// <param name="connectionString">
-    /// The Npgsql connection string. Connect directly, without a pooler, and never to a standby or a server that may become one.
-    /// </param>
+    /// <param name="connectionString">The Npgsql connection string. Connect to the primary, without a pooler.</param>
     public static AkkaConfigurationBuilder WithPostgresJournal(this AkkaConfigurationBuilder builder, string connectionString)
     {
         ArgumentException.ThrowIfNullOrEmpty(connectionString);

@@ -4,6 +4,7 @@ using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -32,7 +33,7 @@ internal sealed class SessionHealthCheck : IAkkaHealthCheck
             Consensus.Get(system).JournalProblem,
             LeaseOwners.Of(system).Problem,
             ParticipantProblems.Of(system).Degrading.FirstOrDefault(),
-            Actors.ActiveTransactions.Get(system).DescribeStuck(Consensus.Get(system).Settings.TransactionStuckAfter),
+            Transactions.Runtime.ActiveTransactions.Get(system).DescribeStuck(Consensus.Get(system).Settings.TransactionStuckAfter),
             RefusedLeases.Of(system).Problems.ToList() is [var first, ..] refused ? $"Refused leases: {refused.Count}. {first}" : null,
             ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client.ForeignTokens.Problem,
             Workaround.ProblemOf(system),

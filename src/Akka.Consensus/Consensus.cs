@@ -8,8 +8,9 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Telemetry;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Consensus;
@@ -159,9 +160,6 @@ public sealed class Consensus : IExtension
     private void OpenJournal(ExtendedActorSystem system)
     {
         var store = Setup.OpenJournal(system);
-        var roles = Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
-            .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id).ToList();
-        store.RequireRows(roles);
         store.Hold.Lost.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
         var meter = new RoleMeter(Settings, RolePaths.NameOf(Core.Role.Acceptor));
         store.ReportRetries(problem =>
@@ -172,7 +170,7 @@ public sealed class Consensus : IExtension
         });
         var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         JournalOpened = opened.Task;
-        Setup.PrepareAsync(system, this, roles).ContinueWith(opening =>
+        Setup.PrepareAsync(system, this, RoleActor.PersistenceIds(Settings.Group)).ContinueWith(opening =>
         {
             if (opening.Exception?.InnerException is { } failure)
                 GiveUp(system, failure);

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Akka.Configuration;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
@@ -10,6 +9,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Seats;
 using Akka.Consensus.Serialization;
 using static Akka.Consensus.SettingRanges;
 

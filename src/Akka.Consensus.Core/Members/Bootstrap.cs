@@ -39,7 +39,7 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     /// <summary>What <see cref="DescribeWait"/> returns with <see cref="HasFormerJournal"/>, until the node has met a member.</summary>
     public const string RemembersGroup = "No member of a group is reachable, but this node's database contains the journal of one. That "
         + "forbids a bootstrap, because a new group would lose that group's data. Start the group's nodes with their data directories, "
-        + "or restore a backup. To discard the group instead, see 'Begin again' in the manual's page Storage.";
+        + "or restore a backup. To discard the group instead, remove akka.consensus.journal.store.";
 
     /// <summary>What <see cref="DescribeWait"/> returns without <see cref="Names"/>, until the node has met a member.</summary>
     public const string LacksNames = "No member of a group is reachable, and no node may bootstrap one, because "

@@ -6,6 +6,7 @@ using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 using Akka.Pattern;
 

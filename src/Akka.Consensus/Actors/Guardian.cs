@@ -4,6 +4,7 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 using Akka.Remote;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 
 namespace Akka.Consensus.Actors;

@@ -11,6 +11,7 @@ using Akka.Consensus.Internals;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Threads;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Serialization;
@@ -67,6 +68,10 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
     public static (string Id, string Journal, string Snapshots) PersistenceOf(string group, Role role) =>
         ($"{group}-{RolePaths.NameOf(role)}",
         "akka.consensus.journal", role == Role.Learner ? "akka.consensus.snapshot-store" : "akka.persistence.no-snapshot-store");
+
+    /// <summary>The persistence ids of all roles of a node.</summary>
+    public static List<string> PersistenceIds(string group) =>
+        [.. Enum.GetValues<Role>().Where(role => role is not (Role.Client or Role.Participant)).Select(role => PersistenceOf(group, role).Id)];
 
     /// <remarks>The backlog bounds the stash. Without a capacity, Akka would merge the whole configuration to find one.</remarks>
     public static Props PropsOf(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router,

@@ -8,6 +8,7 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 
 namespace Akka.Consensus.Administration;

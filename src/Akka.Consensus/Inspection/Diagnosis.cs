@@ -3,6 +3,7 @@ using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Transactions.Runtime;
 
 namespace Akka.Consensus.Inspection;
 

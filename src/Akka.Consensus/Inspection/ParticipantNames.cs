@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 
 namespace Akka.Consensus.Inspection;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Akka.Consensus.Journal.LogFile;
-using Akka.Consensus.Journal.Sqlite;
 
 namespace Akka.Consensus.Journal;
 
@@ -10,8 +9,8 @@ internal static partial class DataDirectoryPath
     /// <summary>The directory of a process whose settings name none. A node with a name has no default.</summary>
     public const string Default = "akka-consensus-data";
 
-    // With a journal in PostgreSQL, the folder has only the mark.
-    private static readonly string[] JournalFiles = [JournalLog.FileName, JournalFile.FileName, HighWaterMark.FileName];
+    // With a journal in a former store, the folder may have only the mark.
+    private static readonly string[] JournalFiles = [JournalLog.FileName, "journal.db", HighWaterMark.FileName];
 
     /// <summary>Reads the directory from the section <c>akka.consensus</c>.</summary>
     public static string In(Configuration.Config consensus) => Expand(consensus.GetString("data-dir") ?? Default);

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Akka.Actor;
 using Akka.Consensus.Files;
 using Akka.Consensus.Journal.LogFile;
@@ -6,55 +5,43 @@ using Akka.Consensus.Journal.Sqlite;
 
 namespace Akka.Consensus.Journal;
 
-/// <summary>The embedded store: a journal and the SQLite file <c>snapshots.db</c>, in the node's data directory.</summary>
+/// <summary>The log file and the SQLite file <c>snapshots.db</c>, in the node's data directory.</summary>
 /// <remarks>
 /// The process keeps its lock on the directory until it ends. But somebody may delete the lock file, and another process may create a new
 /// one.
 /// </remarks>
-internal sealed class EmbeddedStore : ISqlSnapshots
+internal sealed class EmbeddedStore : IJournalStore
 {
     // The suffixes of SQLite's files: the database itself and its auxiliary files.
     private static readonly string[] Suffixes = ["", "-wal", "-shm", "-journal"];
 
-    private readonly IEmbeddedJournal _journal;
+    private readonly JournalLog _journal;
     private readonly SnapshotFile _snapshots;
 
-    private EmbeddedStore(IEmbeddedJournal journal, SnapshotFile snapshots)
-    {
-        _journal = journal;
-        _snapshots = snapshots;
-    }
+    private EmbeddedStore(JournalLog journal, SnapshotFile snapshots) => (_journal, _snapshots) = (journal, snapshots);
 
     public string Name => _journal.Name;
 
     public HighWaterMark Mark => _journal.Mark;
 
-    public bool IsDamage(Exception failure) => SqliteFailures.IsDamage(failure);
-
-    public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SqlSnapshotTable(system, this);
-
-    public DbConnection OpenSnapshots() => _snapshots.Connect();
-
-    public IJournalTable OpenTable(ExtendedActorSystem system) => _journal.OpenTable(system);
-
-    public string? Notice => _snapshots.PutAside is { } aside
-        ? $"The snapshots were damaged and have been moved to {aside}. This node will fetch a snapshot from another node."
-        : null;
-
     public JournalHold Hold => _journal.Hold;
 
-    public WriteFence Fence => WriteFence.None;
-
     /// <summary>Locks the directory, then opens and checks the files, or creates them.</summary>
+    /// <param name="system">Gets the warnings.</param>
+    /// <param name="dataDirectory">The directory.</param>
+    /// <param name="import">See <see cref="JournalLog.Open"/>.</param>
     /// <exception cref="JournalException">The files cannot be used. Nothing stays open or locked.</exception>
-    public static EmbeddedStore Open(JournalSettings settings)
+    public static EmbeddedStore Open(ActorSystem system, string dataDirectory, Action<HighWaterMark> import)
     {
-        var directory = Path.GetFullPath(settings.DataDirectory);
-        RefuseLinks(directory);
-        IEmbeddedJournal journal = UsesSqlite(directory, settings.Store) ? JournalFile.Open(directory) : JournalLog.Open(directory);
+        // SQLite follows symbolic links, so it could overwrite a file that somebody else has chosen.
+        var directory = Path.GetFullPath(dataDirectory);
+        var files = Suffixes.Select(suffix => SnapshotFile.FileName + suffix).Append(JournalLog.FileName);
+        if (files.Select(name => Path.Combine(directory, name)).FirstOrDefault(OwnFile.IsLink) is { } link)
+            throw JournalFailures.Link(link);
+        var journal = JournalLog.Open(directory, import);
         try
         {
-            return new EmbeddedStore(journal, SnapshotFile.Open(directory));
+            return new EmbeddedStore(journal, SnapshotFile.Open(directory, system.ConsensusLog()));
         }
         catch
         {
@@ -63,35 +50,11 @@ internal sealed class EmbeddedStore : ISqlSnapshots
         }
     }
 
-    /// <summary>A journal keeps its format, so that an upgrade can be taken back. The setting decides only for a new one.</summary>
-    private static bool UsesSqlite(string directory, string store)
-    {
-        var (log, database) = (Path.Combine(directory, JournalLog.FileName), Path.Combine(directory, JournalFile.FileName));
-        return (Path.Exists(log), Path.Exists(database) || Path.Exists(database + "-wal")) switch
-        {
-            (true, true) => throw new JournalException(
-                $"The data directory has two journals, '{log}' and '{database}'. Move away the one that this node did not use last."),
-            (false, false) => store == JournalSettings.Sqlite,
-            (_, var hasDatabase) => hasDatabase,
-        };
-    }
+    public bool IsDamage(Exception failure) => SqliteFailures.IsDamage(failure);
 
-    /// <summary>
-    /// SQLite follows symbolic links, so it could overwrite a file that somebody else has chosen. See <see cref="OwnFile"/>.
-    /// </summary>
-    private static void RefuseLinks(string directory)
-    {
-        var files = new[] { JournalFile.FileName, SnapshotFile.FileName }.SelectMany(name => Suffixes.Select(s => name + s))
-            .Append(JournalLog.FileName).Select(name => Path.Combine(directory, name));
-        if (files.FirstOrDefault(OwnFile.IsLink) is { } link)
-        {
-            throw new JournalException(
-                $"{link} is a link, and links are not followed. "
-                + "Put the file itself there, or set akka.consensus.data-dir to the directory that contains it.");
-        }
-    }
+    public IJournalTable OpenTable(ExtendedActorSystem system) => _journal;
 
-    public string PutSnapshotsAside() => _snapshots.Renew();
+    public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SqlSnapshotTable(system, _snapshots);
 
     public void Dispose()
     {

@@ -3,16 +3,13 @@ using Akka.Actor;
 namespace Akka.Consensus.Journal;
 
 /// <summary>
-/// The place of a voter's journal and snapshots. It is checked before the node votes, and locked against other processes until it is
-/// disposed.
+/// The place of a voter's journal and snapshots: its data directory, or a seat. It is checked before the node votes, and locked against
+/// other processes until it is disposed.
 /// </summary>
 /// <remarks>
-/// <para>The safety of the log depends on four properties of a store. A write returns only when it is durable. Only one process uses the
-/// store, and one that has lost it cannot write (JournalHold, WriteFence). A changed, missing or older row is detected at the start
-/// (RowChain, HighWaterMark). IsDamage distinguishes damaged content from a transient failure, such as a full disk.</para>
-/// <para>A new database implements this interface, as PostgresStore does with SqlJournalTable and SqlSnapshotTable, and is opened in
-/// JournalExtension. A new file in the data directory implements IEmbeddedJournal, as JournalLog does, and is opened in EmbeddedStore. Its
-/// snapshots stay in SQLite. Add the name of either to JournalSettings and reference.conf.</para>
+/// The safety of the log depends on four properties of a store. A write returns only when it is durable. Only one process uses the store
+/// (JournalHold). A changed, missing or older row is detected at the start (RowChain, HighWaterMark). IsDamage distinguishes damaged
+/// content from a transient failure, such as a full disk.
 /// </remarks>
 internal interface IJournalStore : IDisposable
 {
@@ -31,15 +28,6 @@ internal interface IJournalStore : IDisposable
     /// <summary>Gives access to the snapshots. Call it once, and close the table's thread before you dispose the store.</summary>
     ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system);
 
-    /// <summary>Something that happened on opening and that an operator should know; null for nothing.</summary>
-    string? Notice { get; }
-
-    /// <summary>
-    /// Whether the store has found a journal of an existing group, beside this node's own. Then the node must not bootstrap a group: if
-    /// all nodes have lost only their data directories, a new group would lack the old one's data.
-    /// </summary>
-    bool HasFormerJournal => false;
-
     /// <summary>What the store waits for; null for nothing. Thread-safe.</summary>
     string? Problem => null;
 
@@ -48,12 +36,6 @@ internal interface IJournalStore : IDisposable
 
     /// <summary>Reports each failure of a write that the store repeats by itself, and that therefore no role sees.</summary>
     void ReportRetries(Action<string> report)
-    {
-    }
-
-    /// <summary>Refuses a journal that lacks the last rows of a role. A store that can list its roles has done so on opening.</summary>
-    /// <exception cref="JournalException">Rows are missing, or the database cannot be asked.</exception>
-    void RequireRows(IEnumerable<string> persistenceIds)
     {
     }
 }

@@ -1,16 +1,13 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Consensus.Journal.Plugin;
-using Akka.Consensus.Journal.Postgres;
 
 namespace Akka.Consensus.Journal;
 
 /// <summary>
-/// Holds the database with an ActorSystem's journal and snapshots. Opens and checks it on first use; closes and unlocks it when the system
-/// has terminated.
+/// Holds the database with an ActorSystem's journal and snapshots. Closes and unlocks it when the system has terminated.
 /// </summary>
 /// <remarks>
-/// Get this extension when a node starts, before creating any actor. Then a problem with the journal is thrown to the caller as a
+/// Open this extension when a node starts, before creating any actor. Then a problem with the journal is thrown to the caller as a
 /// <see cref="JournalException"/>, instead of making a journal actor restart forever.
 /// </remarks>
 internal sealed class JournalExtension : IExtension
@@ -34,7 +31,7 @@ internal sealed class JournalExtension : IExtension
     private JournalExtension(ExtendedActorSystem system, IJournalStore store)
     {
         _system = system;
-        _directory = Path.GetFullPath(SettingsOf(system).DataDirectory);
+        _directory = DirectoryOf(system);
         Own = new OpenJournal(system, store, prefix: "");
         Holders[_directory] = this;
         system.RegisterOnTermination(Close);
@@ -64,12 +61,26 @@ internal sealed class JournalExtension : IExtension
     /// </remarks>
     public Task Closed => _closed.Task;
 
-    /// <summary>Gets the extension of an ActorSystem. The first call opens the journal. Thread-safe.</summary>
+    /// <summary>Gets the extension of an ActorSystem whose node has opened its journal. Thread-safe.</summary>
+    public static JournalExtension Get(ActorSystem system) => system.TryGetExtension<JournalExtension>(out var known)
+        ? known
+        : throw new JournalException("Only a node may use the plugin akka.consensus.journal.");
+
+    /// <summary>The first call opens the journal. Thread-safe.</summary>
     /// <param name="system">The ActorSystem. Its configuration must include the library's defaults.</param>
-    /// <param name="open">Opens a store that is not tied to the data directory; null for the configured one.</param>
+    /// <param name="open">Opens the store.</param>
     /// <exception cref="JournalException">The journal cannot be used. Later calls throw the same exception.</exception>
-    public static JournalExtension Get(ActorSystem system, Func<IJournalStore>? open = null) =>
-        SystemExtension<JournalExtension>.Of(system, extended => new JournalExtension(extended, open?.Invoke() ?? Open(extended)));
+    public static JournalExtension Open(ActorSystem system, Func<ExtendedActorSystem, IJournalStore> open) =>
+        SystemExtension<JournalExtension>.Of(system, extended => new JournalExtension(extended, open(extended)));
+
+    /// <summary>The same for the store in the data directory.</summary>
+    /// <param name="system">The ActorSystem.</param>
+    /// <param name="import">See <see cref="LogFile.JournalLog.Open"/>.</param>
+    public static JournalExtension OpenDirectory(ActorSystem system, Action<HighWaterMark> import) => Open(system, _ =>
+    {
+        WaitForTerminated(DirectoryOf(system));
+        return EmbeddedStore.Open(system, DirectoryOf(system), import);
+    });
 
     /// <summary>Lets the plugins serve the node of a borrowed seat too. Akka.Persistence could not release plugins of its own.</summary>
     /// <returns>A journal with a new prefix, so that no late request of an earlier loan reaches it.</returns>
@@ -103,32 +114,8 @@ internal sealed class JournalExtension : IExtension
             return _isClosing ? null : open();
     }
 
-    private static JournalSettings SettingsOf(ActorSystem system) =>
-        JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
-
-    private static IJournalStore Open(ExtendedActorSystem system)
-    {
-        var settings = SettingsOf(system);
-        var directory = Path.GetFullPath(settings.DataDirectory);
-        if (settings.InDatabase)
-            throw new JournalException("With akka.consensus.in-database, only the node may use the plugin akka.consensus.journal.");
-        if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
-        {
-            throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin. "
-                + "Set akka.consensus.journal.store = plugin, and give that plugin's settings.");
-        }
-
-        WaitForTerminated(directory);
-        IJournalStore store = settings.Store switch
-        {
-            JournalSettings.PostgreSql => PostgresStore.Open(settings),
-            JournalSettings.Plugin => PluginStore.Open(system, settings),
-            _ => EmbeddedStore.Open(settings),
-        };
-        if (store.Notice is { } notice)
-            system.ConsensusLog().Warning("{0}", notice);
-        return store;
-    }
+    private static string DirectoryOf(ActorSystem system) =>
+        Path.GetFullPath(DataDirectoryPath.In(system.Settings.Config.GetConfig("akka.consensus")));
 
     /// <summary>
     /// A caller may await a system's termination and then start another one on the same data directory. The journal may be closed a moment

@@ -33,6 +33,16 @@ internal static class JournalFailures
         $"it ends with row {last} of '{persistenceId}', but '{mark}' records that row {marked} was on disk (the journal is truncated, or "
         + "is an older copy)");
 
+    /// <summary>A former store has rows of this voter that its data directory does not know.</summary>
+    public static JournalException OtherDirectory(string journal, JournalSettings settings) => new(
+        $"The journal '{journal}' has rows of the voter '{settings.Voter}' that belong to another data directory than "
+        + $"'{Path.GetFullPath(settings.DataDirectory)}'. They may be outdated, or in use. Start this voter with its own directory. If "
+        + "that is lost, replace the voter with one that has a new id.");
+
+    /// <summary>See <see cref="Files.OwnFile"/>.</summary>
+    public static JournalException Link(string file) => new($"{file} is a link, and links are not followed. "
+        + "Put the file itself there, or set akka.consensus.data-dir to the directory that contains it.");
+
     /// <summary>The journal is intact, but was written by a version of this library whose format this one cannot read.</summary>
     /// <param name="journal">The journal's file or database.</param>
     /// <param name="row">The row.</param>

@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace Akka.Consensus.Journal;
 
 /// <summary>
-/// A voter's lease on its journal, so that a replaced process stops by itself. To refuse its rows (<see cref="WriteFence"/>) is not
-/// enough: quorum rounds, keep-alives and reads write none. So the hold must be confirmed regularly. After <see cref="Validity"/> without a
-/// confirmation nothing leaves the voter, and a process that takes over the journal first waits for <see cref="TakeOverWait"/>.
+/// A voter's lease on its journal, so that a replaced process stops by itself. To refuse its rows is not enough: quorum rounds, keep-alives
+/// and reads write none. So the hold must be confirmed regularly. After <see cref="Validity"/> without a confirmation nothing leaves the
+/// voter, and a process that takes over the journal first waits for <see cref="TakeOverWait"/>.
 /// Thread-safe.
 /// </summary>
 internal sealed class JournalHold

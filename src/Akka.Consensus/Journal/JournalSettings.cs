@@ -3,7 +3,7 @@ using Akka.Configuration;
 namespace Akka.Consensus.Journal;
 
 /// <summary>The settings of a voter's journal. Immutable.</summary>
-/// <param name="Store"><c>akka.consensus.journal.store</c>.</param>
+/// <param name="Store"><c>akka.consensus.journal.store</c>. Any other than the file is only the source of an import.</param>
 /// <param name="ConnectionString"><c>akka.consensus.journal.connection-string</c>; empty except for PostgreSQL.</param>
 /// <param name="DataDirectory"><c>akka.consensus.data-dir</c>.</param>
 /// <param name="Voter">The voter that owns the journal: its group and node id.</param>
@@ -37,6 +37,9 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
     /// <summary><c>akka.consensus.journal.snapshot-plugin-id</c>; empty for the application's default snapshot store.</summary>
     public string SnapshotPluginId { get; init; } = "";
 
+    /// <summary>The group in which the voter is.</summary>
+    public string Group { get; init; } = "";
+
     /// <summary>Reads the section <c>akka.consensus</c>.</summary>
     /// <exception cref="ConsensusConfigurationException">A value is invalid.</exception>
     public static JournalSettings Create(Config consensus)
@@ -46,6 +49,7 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
             DataDirectoryPath.In(consensus),
             $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}")
         {
+            Group = consensus.GetString("group", ""),
             InDatabase = consensus.GetSwitch("in-database", "akka.consensus."),
             AssumeDurable = consensus.GetSwitch("journal.assume-durable", "akka.consensus."),
             JournalPluginId = consensus.GetString("journal.journal-plugin-id", ""),
@@ -53,7 +57,7 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
         };
         if (settings.Store is not (File or Sqlite or PostgreSql or Plugin))
             throw new ConsensusConfigurationException(
-                $"akka.consensus.journal.store is '{settings.Store}', but must be {File}, {Sqlite}, {PostgreSql} or {Plugin}.");
+                $"akka.consensus.journal.store is '{settings.Store}', but must be {File}, or {Sqlite}, {PostgreSql} or {Plugin} for an import.");
         if (settings is { InDatabase: true, Store: Sqlite or PostgreSql })
         {
             throw new ConsensusConfigurationException("akka.consensus.in-database keeps the journal in the application's plugins. "
@@ -78,8 +82,8 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
             && (settings.JournalPluginId.Length > 0 || settings.SnapshotPluginId.Length > 0))
         {
             throw new ConsensusConfigurationException(
-                "akka.consensus.journal.journal-plugin-id and snapshot-plugin-id are for a journal in a plugin. "
-                + "Set akka.consensus.journal.store = plugin, or leave them empty.");
+                "akka.consensus.journal.journal-plugin-id and snapshot-plugin-id are for seats. "
+                + "Set akka.consensus.in-database, or journal.store = plugin to import a journal from them, or leave them empty.");
         }
 
         return settings;

@@ -1,5 +1,4 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Journal;
@@ -7,7 +6,6 @@ namespace Akka.Consensus.Journal;
 /// <summary>
 /// The table <c>snapshot_piece</c>, which holds the state of a large snapshot. One commit of a hundred megabytes would delay every other
 /// sync on the disk, and SQLite would copy it twice in memory. The snapshot's own row is written last, and has the same <c>created</c>.
-/// Only for SQLite.
 /// </summary>
 internal sealed class SnapshotPieces(DatabaseThread database, string persistenceId)
 {
@@ -32,9 +30,7 @@ internal sealed class SnapshotPieces(DatabaseThread database, string persistence
         DELETE FROM snapshot_piece WHERE persistence_id = @p0 AND created NOT IN (SELECT created FROM snapshot WHERE persistence_id = @p0)
         """;
 
-    /// <summary>Whether a snapshot is large, and no node can go back to a release that reads no pieces.</summary>
-    public static bool Suit(Snapshot snapshot) =>
-        snapshot.State.Length > PieceBytes && MembershipCodec.Read(new StateReader(snapshot.State.Head))?.Level >= Versions.Third;
+    public static bool Suit(Snapshot snapshot) => snapshot.State.Length > PieceBytes;
 
     public void Write(long created, Rope state)
     {

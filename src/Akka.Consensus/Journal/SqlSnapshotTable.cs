@@ -1,16 +1,14 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Journal.Sqlite;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Serialization;
 
 namespace Akka.Consensus.Journal;
 
-/// <summary>
-/// The table <c>snapshot</c> in SQLite or PostgreSQL. With SQLite it is in a separate file beside the journal, so that writing a large
-/// snapshot never delays a vote.
-/// </summary>
-internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots store) : ISnapshotTable
+/// <summary>The table <c>snapshot</c>. It has a file of its own, so that writing a large snapshot never delays a vote.</summary>
+internal sealed class SqlSnapshotTable(ExtendedActorSystem system, SnapshotFile file) : ISnapshotTable
 {
     private const string Create = """
         CREATE TABLE IF NOT EXISTS snapshot (
@@ -29,16 +27,14 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
         ORDER BY sequence_number LIMIT 1
         """;
 
-    private readonly DatabaseThread _database = new(ISnapshotTable.ThreadName, store.OpenSnapshots);
+    private const string Replace = """
+        REPLACE INTO snapshot (persistence_id, sequence_number, created, snapshot, manifest, serializer_id)
+        VALUES (@p0, 0, @p1, @p2, @p3, @p4)
+        """;
+
+    private readonly DatabaseThread _database = new(ISnapshotTable.ThreadName, file.Connect);
 
     public StoreThread Thread => _database;
-
-    private string Replace => $"""
-        INSERT INTO snapshot (persistence_id, sequence_number, created, snapshot, manifest, serializer_id)
-        {store.Fence.Row("@p0, 0, @p1, @p2, @p3, @p4")}
-        ON CONFLICT (persistence_id, sequence_number) DO UPDATE
-        SET created = excluded.created, snapshot = excluded.snapshot, manifest = excluded.manifest, serializer_id = excluded.serializer_id
-        """;
 
     public Snapshot? Load(string persistenceId, ILoggingAdapter log)
     {
@@ -59,7 +55,7 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
                 throw new InvalidDataException("the stored row is not a learner's snapshot");
             return pieces is null ? snapshot : snapshot with { State = pieces.Read(created) };
         }
-        catch (Exception damage) when (!JournalFailures.IsTransient(damage, store.IsDamage))
+        catch (Exception damage) when (!JournalFailures.IsTransient(damage, SqliteFailures.IsDamage))
         {
             PutAside(damage.Message, log);
             return null;
@@ -73,17 +69,17 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
             var serializer = (SerializerWithStringManifest)system.Serialization.FindSerializerFor(snapshot);
             _database.Command(Create).ExecuteNonQuery();
             var (pieces, created, manifest) = (PiecesOf(persistenceId), DateTime.UtcNow.Ticks, serializer.Manifest(snapshot));
-            if (pieces is not null && snapshot is Snapshot large && SnapshotPieces.Suit(large))
+            if (snapshot is Snapshot large && SnapshotPieces.Suit(large))
             {
                 pieces.Write(created, large.State);
                 (snapshot, manifest) = (large with { State = [] }, SnapshotPieces.Manifest);
             }
 
-            WriteFence.Write(
-                _database.Command(Replace, persistenceId, created, serializer.ToBinary(snapshot), manifest, serializer.Identifier));
-            pieces?.Tidy();
+            _database.Command(Replace, persistenceId, created, serializer.ToBinary(snapshot), manifest, serializer.Identifier)
+                .ExecuteNonQuery();
+            pieces.Tidy();
         }
-        catch (Exception damage) when (store.IsDamage(damage))
+        catch (Exception damage) when (SqliteFailures.IsDamage(damage))
         {
             PutAside(damage.Message, log);
             throw;
@@ -95,21 +91,16 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
         }
     }
 
-    /// <summary>Null for a database on a server, which another process may take over between two pieces.</summary>
-    private SnapshotPieces? PiecesOf(string persistenceId)
+    private SnapshotPieces PiecesOf(string persistenceId)
     {
-        var pieces = store.Fence == WriteFence.None ? new SnapshotPieces(_database, persistenceId) : null;
-        pieces?.Tidy();
+        var pieces = new SnapshotPieces(_database, persistenceId);
+        pieces.Tidy();
         return pieces;
     }
 
     private void PutAside(string found, ILoggingAdapter log)
     {
         _database.Disconnect();
-        if (store.PutSnapshotsAside() is { } aside)
-            log.Warning("The snapshots were damaged ({0}) and have been moved to {1}. "
-                + "This node will fetch a snapshot from another node.", found, aside);
-        else
-            log.Warning("The snapshot is damaged ({0}). This node will fetch a replacement from another node.", found);
+        file.Renew(found, log);
     }
 }

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Transactions;

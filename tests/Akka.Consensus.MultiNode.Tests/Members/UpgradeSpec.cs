@@ -4,6 +4,7 @@ using Akka.Consensus.Cli;
 using Akka.Consensus.Cli.Lab.Demo.Transfer;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.MultiNode.Tests.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;

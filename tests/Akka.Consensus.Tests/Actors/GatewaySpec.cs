@@ -11,6 +11,7 @@ using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 using Xunit;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;

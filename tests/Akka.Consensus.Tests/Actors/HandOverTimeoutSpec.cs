@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Actors;

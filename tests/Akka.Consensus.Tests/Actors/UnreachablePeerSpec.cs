@@ -6,6 +6,7 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 using Xunit;
 

@@ -4,6 +4,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Tests.Telemetry;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;

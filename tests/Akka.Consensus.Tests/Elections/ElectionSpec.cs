@@ -5,6 +5,7 @@ using Akka.Consensus.Locks;
 using Akka.Consensus.Names;
 using Akka.Consensus.TestKit;
 using Akka.Consensus.Tests.Owners;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 using static Akka.Consensus.LeaderChangeKind;
 

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;

@@ -1,7 +1,7 @@
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Config;
 using LinqToDB;

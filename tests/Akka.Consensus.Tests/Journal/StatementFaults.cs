@@ -1,5 +1,5 @@
 using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 
 namespace Akka.Consensus.Tests.Journal;
 

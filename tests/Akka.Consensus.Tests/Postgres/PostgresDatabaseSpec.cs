@@ -1,4 +1,4 @@
-using Akka.Consensus.Journal.Postgres;
+using Akka.Consensus.Seats.Database;
 using Npgsql;
 using Xunit;
 

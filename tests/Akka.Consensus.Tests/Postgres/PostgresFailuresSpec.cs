@@ -1,5 +1,5 @@
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Postgres;
+using Akka.Consensus.Seats.Database;
 using Npgsql;
 using Xunit;
 

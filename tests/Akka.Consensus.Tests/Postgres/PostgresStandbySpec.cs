@@ -2,7 +2,7 @@ using System.Data.Common;
 using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Postgres;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;

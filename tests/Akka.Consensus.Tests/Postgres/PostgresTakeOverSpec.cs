@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Postgres;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Persistence;

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Seats;
 using Akka.Consensus.Serialization;
 using Xunit;
 

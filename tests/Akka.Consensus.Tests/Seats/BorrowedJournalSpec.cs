@@ -1,8 +1,8 @@
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Seats;
 using Akka.Consensus.Serialization;
 using Xunit;
 

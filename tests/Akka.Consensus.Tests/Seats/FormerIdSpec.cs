@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Seats;
 using Akka.Event;
 using Xunit;
 

@@ -1,7 +1,7 @@
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Seats;
 using Akka.Consensus.Tests.Journal;
 using Xunit;
 

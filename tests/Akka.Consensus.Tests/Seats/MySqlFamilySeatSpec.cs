@@ -1,6 +1,6 @@
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;

@@ -1,4 +1,4 @@
-using Akka.Consensus.Actors.Seats;
+using Akka.Consensus.Seats;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Seats;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Serialization;
 using Akka.Persistence;
 using Xunit;

@@ -2,7 +2,7 @@ using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Postgres;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;

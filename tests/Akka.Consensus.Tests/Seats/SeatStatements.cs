@@ -1,9 +1,9 @@
 using Akka.Actor.Setup;
 using Akka.Configuration;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats;
+using Akka.Consensus.Seats.Database;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;

@@ -1,6 +1,6 @@
 using System.Data.Common;
 using Akka.Actor.Setup;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Hosting;

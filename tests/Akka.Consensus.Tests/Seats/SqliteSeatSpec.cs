@@ -5,7 +5,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;
 using Akka.Hosting;

@@ -1,5 +1,5 @@
 using Akka.Consensus.Journal;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Journal;
 using Xunit;
 using static Akka.Consensus.Tests.Seats.SeatStatements;

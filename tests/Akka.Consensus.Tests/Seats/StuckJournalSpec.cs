@@ -1,5 +1,5 @@
 using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Journal.Plugin;
+using Akka.Consensus.Seats.Database;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;

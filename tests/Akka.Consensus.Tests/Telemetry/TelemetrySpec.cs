@@ -10,6 +10,7 @@ using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Telemetry;
 using Akka.Consensus.Tests.Docs;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Telemetry;

@@ -4,6 +4,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.TestKit;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 

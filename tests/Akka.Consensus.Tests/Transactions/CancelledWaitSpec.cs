@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 

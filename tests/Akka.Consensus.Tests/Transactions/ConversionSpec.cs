@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;
 using CsCheck;
 using Xunit;

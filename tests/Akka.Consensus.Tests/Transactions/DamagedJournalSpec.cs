@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;
 using Xunit;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;
 using Xunit;
 

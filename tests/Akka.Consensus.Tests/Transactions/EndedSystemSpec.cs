@@ -7,6 +7,7 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 

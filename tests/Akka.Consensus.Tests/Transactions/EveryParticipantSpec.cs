@@ -6,6 +6,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.TestKit;
 using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Postgres;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Manual;
 using Npgsql;

@@ -8,6 +8,7 @@ using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Postgres;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Xunit;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Microsoft.Data.Sqlite;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;

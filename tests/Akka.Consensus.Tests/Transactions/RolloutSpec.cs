@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;

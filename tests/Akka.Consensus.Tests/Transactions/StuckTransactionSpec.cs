@@ -6,6 +6,7 @@ using Akka.Consensus.Inspection;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Tests.Telemetry;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;

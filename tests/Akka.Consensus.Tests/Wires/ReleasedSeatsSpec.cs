@@ -9,6 +9,7 @@ using Akka.Consensus.Hosting;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Tests.Seats;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
 using Xunit;

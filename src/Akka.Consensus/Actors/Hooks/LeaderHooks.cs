@@ -5,6 +5,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 
 namespace Akka.Consensus.Actors.Hooks;

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Transactions.Runtime;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Actors.Peering;

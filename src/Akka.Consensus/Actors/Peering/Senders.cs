@@ -4,6 +4,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Actors.Peering;

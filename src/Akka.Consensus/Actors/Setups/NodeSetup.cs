@@ -3,12 +3,13 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Migrations;
+using Akka.Consensus.Seats;
 using Akka.Event;
 
 namespace Akka.Consensus.Actors.Setups;
@@ -118,7 +119,7 @@ internal abstract class NodeSetup(Config config)
         var bootstrap = new Bootstrap(self, Voters, Settings.Limits.ElectionTimeout)
         {
             IsAllowed = !Settings.Join,
-            HasFormerJournal = Store is { HasFormerJournal: true },
+            HasFormerJournal = Store is EmbeddedStore && StoreImport.FoundGroup(Settings.Journal),
             Names = Settings.BootstrapNodes,
         };
         if (Store is not null && StandByMark.Exists(Settings.DataDirectory))
@@ -170,5 +171,10 @@ internal abstract class NodeSetup(Config config)
     /// <param name="handOverAcceptor">Hands over those of its acceptor too, and returns whether that succeeded.</param>
     public virtual Task LeaveAsync(Func<Task<bool>> handOverAcceptor) => Task.CompletedTask;
 
-    protected virtual IJournalStore OpenStore(ActorSystem system) => JournalExtension.Get(system).Store;
+    protected virtual IJournalStore OpenStore(ActorSystem system)
+    {
+        var (roles, learner) = (RoleActor.PersistenceIds(Settings.Group), RoleActor.PersistenceOf(Settings.Group, Role.Learner).Id);
+        var import = new StoreImport((ExtendedActorSystem)system, Settings.Journal, roles, learner);
+        return JournalExtension.OpenDirectory(system, import.Run).Store;
+    }
 }

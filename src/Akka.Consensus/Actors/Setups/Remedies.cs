@@ -1,6 +1,6 @@
 using Akka.Consensus.Actors.Hooks;
-using Akka.Consensus.Actors.Seats;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Seats;
 
 namespace Akka.Consensus.Actors.Setups;
 

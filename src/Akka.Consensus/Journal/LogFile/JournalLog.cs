@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Consensus.Files;
 using Akka.Consensus.Serialization;
 using Akka.Persistence;
@@ -6,7 +5,7 @@ using Akka.Persistence;
 namespace Akka.Consensus.Journal.LogFile;
 
 /// <summary>A voter's journal in a log file, and its high-water mark. Checked before the node votes, and open until disposed.</summary>
-internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
+internal sealed class JournalLog : IJournalTable, IDisposable
 {
     /// <summary>The file's name in the data directory. Not <c>.log</c>: operators rotate and delete such files.</summary>
     public const string FileName = "journal.dat";
@@ -16,6 +15,7 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
     private JournalLog(JournalDirectory directory, string path, HighWaterMark mark, RowFile file) =>
         (_directory, Name, Mark, Rows) = (directory, path, mark, file);
 
+    /// <summary>The file's absolute path.</summary>
     public string Name { get; }
 
     public HighWaterMark Mark { get; }
@@ -31,8 +31,10 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
     /// Locks the directory, opens the file (or creates it), and checks it: its batches are intact, it lacks no rows at its end, and a write
     /// reaches the disk. The content of the rows is checked on replay, by <see cref="RoleJournal"/>.
     /// </summary>
+    /// <param name="dataDirectory">The node's data directory.</param>
+    /// <param name="import">Runs first, under the lock, and may create the file from a former store.</param>
     /// <exception cref="JournalException">A check failed. Nothing stays open or locked, and a damaged file is unchanged.</exception>
-    public static JournalLog Open(string dataDirectory)
+    public static JournalLog Open(string dataDirectory, Action<HighWaterMark>? import = null)
     {
         var directory = JournalDirectory.Acquire(dataDirectory);
         var path = Path.Combine(directory.Path, FileName);
@@ -40,10 +42,15 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
         try
         {
             mark = directory.OpenMark(path);
+            import?.Invoke(mark);
             if (!Path.Exists(path) && mark.Found.Count > 0)
-                throw JournalFailures.Damaged(path, $"it is missing, but '{mark.Path}' records that it had rows");
+            {
+                throw JournalFailures.Damaged(path, $"it is missing, but '{mark.Path}' records that it had rows (if they are in PostgreSQL, "
+                    + "start this node with its former akka.consensus.journal.store and connection-string, and ignore what follows)");
+            }
+
             if (!Path.Exists(path))
-                RowFile.Create(path);
+                RowFile.Create(path, []);
             file = RowFile.Open(path);
             MarkedRows.Require(path, mark, file.Roles.Select(role => (role, file.Highest(role))));
             file.Recover();
@@ -59,8 +66,6 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
             throw;
         }
     }
-
-    public IJournalTable OpenTable(ExtendedActorSystem system) => this;
 
     public void Write(IReadOnlyList<IPersistentRepresentation> rows) =>
         Rows.Append([.. rows.Select(r => new LogRecord(r.PersistenceId, r.SequenceNr, ((StoredRow)r.Payload).Bytes))]);

@@ -56,12 +56,14 @@ internal sealed class RowFile : IDisposable
     private bool IsCompactionDue => _index.End - _index.Bytes >= Math.Max(MinDeletedBytes, DeletedPerLiveByte * _index.Bytes)
         && (_failed is not var (bytes, end) || _index.Bytes <= bytes / 2 || _index.End >= end + MinDeletedBytes);
 
-    /// <summary>Creates a file without rows. It gets its name only when it is complete.</summary>
+    /// <summary>Creates a file, or replaces it. It gets its name only when it is complete.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="rows">Its first rows. Those of a role are in order, and may begin at any number.</param>
     /// <exception cref="IOException">The file cannot be written.</exception>
-    public static void Create(string path)
+    public static void Create(string path, IEnumerable<LogRecord> rows)
     {
-        WriteNew(path + ".new", BatchFormat.New(), []);
-        File.Move(path + ".new", path, overwrite: false);
+        WriteNew(path + ".new", BatchFormat.New(), rows);
+        DiskSync.Move(path + ".new", path);
     }
 
     /// <summary>Opens a file and reads it, without changing it.</summary>

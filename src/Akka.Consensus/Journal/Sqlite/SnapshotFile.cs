@@ -1,3 +1,4 @@
+using Akka.Event;
 using Microsoft.Data.Sqlite;
 
 namespace Akka.Consensus.Journal.Sqlite;
@@ -15,32 +16,24 @@ internal sealed class SnapshotFile : IDisposable
     private readonly string _path;
     private SqliteConnection _keeper;
 
-    private SnapshotFile(string path, SqliteConnection keeper, string? putAside)
-    {
-        _path = path;
-        _keeper = keeper;
-        PutAside = putAside;
-    }
-
-    /// <summary>Where a damaged file was moved on opening; null if there was none.</summary>
-    public string? PutAside { get; }
+    private SnapshotFile(string path, SqliteConnection keeper) => (_path, _keeper) = (path, keeper);
 
     /// <summary>Opens another connection. Dispose it before the file is renewed or closed.</summary>
     public SqliteConnection Connect() => JournalPragmas.Open(_path);
 
     /// <summary>Opens the file in a data directory that this process has locked.</summary>
     /// <exception cref="JournalException">The file cannot be opened or created.</exception>
-    public static SnapshotFile Open(string directory)
+    public static SnapshotFile Open(string directory, ILoggingAdapter log)
     {
         var path = Path.Combine(directory, FileName);
         try
         {
-            return new SnapshotFile(path, OpenVerified(path), null);
+            return new SnapshotFile(path, OpenVerified(path));
         }
         catch (SqliteException failure) when (SqliteFailures.IsDamagedFile(failure))
         {
-            var aside = MoveAside(path);
-            return new SnapshotFile(path, OpenVerified(path), aside);
+            MoveAside(path, failure.Message, log);
+            return new SnapshotFile(path, OpenVerified(path));
         }
         catch (SqliteException failure)
         {
@@ -49,15 +42,13 @@ internal sealed class SnapshotFile : IDisposable
     }
 
     /// <summary>The file has turned out to be damaged during use: sets it aside and creates a new one.</summary>
-    /// <returns>The damaged file's new path.</returns>
-    public string Renew()
+    public void Renew(string found, ILoggingAdapter log)
     {
         lock (_gate)
         {
             _keeper.Dispose();
-            var aside = MoveAside(_path);
+            MoveAside(_path, found, log);
             _keeper = OpenVerified(_path);
-            return aside;
         }
     }
 
@@ -68,13 +59,14 @@ internal sealed class SnapshotFile : IDisposable
             _keeper.Dispose();
     }
 
-    private static string MoveAside(string path)
+    private static void MoveAside(string path, string found, ILoggingAdapter log)
     {
         var aside = $"{path}.damaged-{DateTime.UtcNow:yyyyMMddTHHmmss}";
         File.Move(path, aside, overwrite: true);
         File.Delete(path + "-wal");
         File.Delete(path + "-shm");
-        return aside;
+        log.Warning("The snapshots were damaged ({0}) and have been moved to {1}. "
+            + "This node will fetch a snapshot from another node.", found, aside);
     }
 
     private static SqliteConnection OpenVerified(string path)

@@ -6,6 +6,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Transactions.Runtime;
 
 namespace Akka.Consensus.Transactions;
 

@@ -7,6 +7,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Transactions.Runtime;
 
 namespace Akka.Consensus.Transactions;
 

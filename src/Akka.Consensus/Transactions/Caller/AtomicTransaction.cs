@@ -5,6 +5,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Internals;
+using Akka.Consensus.Transactions.Runtime;
 
 namespace Akka.Consensus.Transactions;
 

@@ -1,5 +1,6 @@
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions.Runtime;
 
 namespace Akka.Consensus.Transactions;
 

@@ -4,6 +4,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Objects;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using static Akka.Consensus.Objects.ApplicationCode;
 
 namespace Akka.Consensus.Transactions;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Objects;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 

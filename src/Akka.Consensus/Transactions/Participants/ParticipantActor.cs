@@ -5,6 +5,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 using Akka.Persistence;
 

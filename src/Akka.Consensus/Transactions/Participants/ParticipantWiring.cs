@@ -4,6 +4,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions.Runtime;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Transactions;

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 
 namespace Akka.Consensus.Transactions.Postgres;

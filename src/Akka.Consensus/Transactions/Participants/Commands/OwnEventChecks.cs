@@ -1,5 +1,6 @@
 using Akka.Consensus.Actors;
 using Akka.Consensus.Objects;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;

@@ -1,0 +1,62 @@
+using System.Data.Common;
+
+namespace Akka.Consensus.Seats.Database;
+
+/// <summary>Tells a mistake in a plugin's settings, which no retry repairs, from a database that is unavailable.</summary>
+internal static class ConnectionMistakes
+{
+    /// <param name="failure">Why a connection could not be opened.</param>
+    /// <param name="owner">The plugin, for the message.</param>
+    /// <param name="provider">The name of linq2db's provider.</param>
+    /// <param name="connectionString">Null if it is unknown.</param>
+    /// <returns>The message; null if a later attempt may succeed.</returns>
+    public static string? Find(Exception failure, string owner, string provider, string? connectionString)
+    {
+        var words = WordsOf(failure);
+        return failure switch
+        {
+            ArgumentException or FormatException or NotSupportedException =>
+                $"The driver of '{provider}' does not accept the connection string of {owner}"
+                + (failure is not NotSupportedException && MayQuoteSecret(words, connectionString)
+                    ? ". Its message is left out, because it may quote the password. Check the format, and the option after the password."
+                    : $" ({words})."),
+            DbException refusal when IsRefusedOption(refusal) =>
+                $"The database of {owner} does not accept an option of the connection string ({words}).",
+            InvalidOperationException or FileNotFoundException when words.Contains("assembly", StringComparison.OrdinalIgnoreCase) =>
+                $"The driver of '{provider}' is missing ({words}). Reference its package.",
+            MissingMemberException =>
+                $"This version of linq2db or of the driver of '{provider}' is not supported ({words}). Reference linq2db 6.",
+            _ when failure.GetType().Name is "LinqToDBException" =>
+                $"linq2db does not accept the provider '{provider}' of {owner} ({words}). Use a name from LinqToDB.ProviderName, such as "
+                + "PostgreSQL. The name is case-sensitive.",
+            _ => null,
+        };
+    }
+
+    /// <summary>An exception's message, to be put in parentheses.</summary>
+    public static string WordsOf(Exception failure) => failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
+
+    // PostgreSQL's codes for a parameter that is unknown, has an invalid value, or is fixed. PgBouncer has one code for all its errors.
+    private static bool IsRefusedOption(DbException failure) => failure.SqlState is "42704" or "22023" or "55P02"
+        || failure.Message.Contains("unsupported startup parameter", StringComparison.Ordinal);
+
+    /// <summary>
+    /// A driver quotes the option that it refuses. That may be the rest of a password with a semicolon, or a whole URI with a password.
+    /// </summary>
+    private static bool MayQuoteSecret(string words, string? connectionString)
+    {
+        if (connectionString is null)
+            return true;
+        var options = Split(connectionString, ';');
+        var secrets = options.Where((option, i) => IsPassword(option) || !HasPlainKey(option) || (i > 0 && IsPassword(options[i - 1])));
+        return secrets.SelectMany(option => Split(option, '=')).Any(part => words.Contains(part, StringComparison.OrdinalIgnoreCase));
+
+        static string[] Split(string text, char at) =>
+            text.Split(at, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+        static bool IsPassword(string option) =>
+            Array.Exists(["password", "pwd", "psw"], key => option.Contains(key, StringComparison.OrdinalIgnoreCase));
+
+        static bool HasPlainKey(string option) => option.Split('=') is [var key, _, ..] && key.All(c => char.IsLetter(c) || c is ' ');
+    }
+}

@@ -1,0 +1,48 @@
+using System.Data.Common;
+
+namespace Akka.Consensus.Seats.Database;
+
+/// <summary>Interprets the errors of PostgreSQL, MySQL, MariaDB and SQL Server, without a reference to their drivers.</summary>
+internal static class DatabaseErrors
+{
+    // Both drivers of MySQL use this name.
+    private const string MySql = "MySqlException";
+    private const string SqlServer = "SqlException";
+
+    /// <summary>Whether a server has refused a write because it is read-only. The plugin may have wrapped the driver's exception.</summary>
+    public static bool IsReadOnly(Exception? failure) => failure switch
+    {
+        null => false,
+        AggregateException several => several.InnerExceptions.Any(IsReadOnly),
+        DbException { SqlState: "25006" } => true,
+
+        // MySQL's numbers are for read_only, a read-only transaction, and three forms of innodb_read_only.
+        _ => CodeOf(failure) is (MySql, 1290 or 1792 or 1036 or 1836 or 1874) or (SqlServer, 3906) || IsReadOnly(failure.InnerException),
+    };
+
+    /// <summary>Whether a failure, or its cause, says that the database does not exist.</summary>
+    public static bool IsMissingDatabase(Exception? failure) => failure switch
+    {
+        null => false,
+        DbException { SqlState: "3D000" } => true,
+        _ => CodeOf(failure) is (MySql, 1049) or (SqlServer, 4060) || IsMissingDatabase(failure.InnerException),
+    };
+
+    /// <summary>Whether a driver's message says that its pool had no free connection. No driver has a code for that.</summary>
+    public static bool IsPoolTimeout(string message) => message.Contains("Max Pool Size", StringComparison.OrdinalIgnoreCase)
+        || message.Contains("pooled connections are in use", StringComparison.Ordinal);
+
+    /// <summary>Which rule of a table has forbidden an update, as a sentence; null for any other failure.</summary>
+    /// <remarks>PostgreSQL names a publication only in the error's detail, which Npgsql hides.</remarks>
+    public static string? FindDenial(Exception failure) => ((failure as DbException)?.SqlState, CodeOf(failure)) switch
+    {
+        ("42P10", _) => "A publication of the table has a row filter or a column list that forbids updates.",
+        ("55000", _) => "A publication includes the table's updates, but the table has no replica identity.",
+        ("42501", _) or (_, (MySql, 1142 or 1143) or (SqlServer, 229 or 230)) => "The user lacks a right on the table, probably UPDATE.",
+        ("P0001", _) or (_, (MySql, 1644) or (SqlServer, 3609)) => "A trigger of the table refuses updates.",
+        _ => null,
+    };
+
+    private static (string Driver, int? Number) CodeOf(Exception failure) =>
+        (failure.GetType().Name, failure is DbException ? failure.GetType().GetProperty("Number")?.GetValue(failure) as int? : null);
+}

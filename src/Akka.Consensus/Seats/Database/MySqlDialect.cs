@@ -1,0 +1,80 @@
+using System.Data.Common;
+using Akka.Consensus.Journal;
+
+namespace Akka.Consensus.Seats.Database;
+
+/// <summary>MySQL and MariaDB.</summary>
+internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
+{
+    private const string Flush = "innodb_flush_log_at_trx_commit";
+
+    public override string VoterPool => "Minimum Pool Size=0;Connection Reset=false" + (hasApplicationName ? $";{Application}" : "");
+
+    // MySql.Data implements this option with a call that only Windows has.
+    public override string KeepAlive(DbConnection connection) =>
+        connection.GetType().Namespace is "MySqlConnector" ? $"Keepalive={KeepAliveSeconds};" : "";
+
+    public override string Quote(string name) => $"`{name}`";
+
+    // A schema is a database here, and linq2db ignores the name.
+    public override string NameOf(JournalNames table) => Quote(table.Table);
+
+    // A proxy keeps a transaction on one server. As a subquery of the update, the query would wait for others' uncommitted rows.
+    public override string UpdateAndSelect(string table, string change, string row, string query) =>
+        $"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION; {base.UpdateAndSelect(table, change, row, query)}; COMMIT";
+
+    public override string FindAnyTable => "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() LIMIT 1";
+
+    public override string FindTable(JournalNames table) => $"SELECT 1 FROM information_schema.tables WHERE {Is(table)}";
+
+    // A key on the first characters of a column would refuse rows of other persistence ids.
+    public override string ListUniqueColumns(JournalNames table) => $"""
+        SELECT CAST(index_name AS CHAR), CAST(IF(sub_part IS NULL, coalesce(column_name, ''), '') AS CHAR)
+        FROM information_schema.statistics WHERE {Is(table)} AND non_unique = 0
+        """;
+
+    public override ShortColumn? FindShortColumn(DbConnection connection, JournalNames table) => ShortColumnOf(connection, table, $"""
+        SELECT CAST(character_octet_length AS SIGNED), IF(is_nullable = 'YES', 'NULL', 'NOT NULL') FROM information_schema.columns
+        WHERE {Is(table)} AND column_name = {Literal(table.Payload)} AND character_octet_length > 0
+        """, nullability => $"ALTER TABLE {NameOf(table)} MODIFY {Quote(table.Payload)} LONGBLOB {nullability}");
+
+    public override string? FindLoss(DbConnection connection, bool assumeDurable)
+    {
+        // A reader of Aurora sets only the second.
+        if (IsOn(connection, "read_only") || IsOn(connection, "innodb_read_only"))
+            return $"is read-only, as a replica is. {UsePrimary}";
+
+        // MariaDB's 3 syncs more often than 1.
+        var flush = Variable(connection, Flush);
+        return flush is "1" or "3" || assumeDurable ? null
+            : $"must sync every commit, but {Flush} is {flush}. Set it to 1 in the server's configuration. "
+            + JournalSettings.AssumeDurableHint;
+    }
+
+    // With a binary log, InnoDB syncs only the prepared transaction. A recovery rolls that back unless the binary log has it.
+    public override string? FindLossRisk(DbConnection connection) =>
+        IsOn(connection, "log_bin") && Variable(connection, Flush) is not "3" && Variable(connection, "sync_binlog") is not "1" and var sync
+            ? $"has a binary log, but sync_binlog is {sync}. A power failure can undo its last commits, and then a lock can have two "
+            + $"holders. Set sync_binlog to 1 in the server's configuration. {JournalSettings.AssumeDurableHint}"
+            : null;
+
+    public override string? FindTableFault(DbConnection connection, JournalNames table) => Text(connection,
+        $"SELECT engine FROM information_schema.tables WHERE {Is(table)} AND engine <> 'InnoDB'") is { } engine
+        ? $"has the engine {engine}, but a voter needs InnoDB's transactions. Change it: ALTER TABLE {NameOf(table)} ENGINE = InnoDB"
+        : null;
+
+    // Only MariaDB has these variables.
+    public override string? FindOutageRisk(DbConnection connection) =>
+        Variable(connection, "idle_transaction_timeout") is "0" && Variable(connection, "idle_write_transaction_timeout") is "0"
+            ? "never ends an idle transaction. If a host is lost during a write, its open transaction can block the next holder of its "
+            + "seat for hours. Set idle_write_transaction_timeout in the server's configuration, for example to 30."
+            : null;
+
+    // SELECT would fail on a compatible server that lacks the variable.
+    private static string? Variable(DbConnection connection, string name) =>
+        connection.Rows<string, string>($"SHOW VARIABLES WHERE variable_name = {Literal(name)}") is [var (_, value)] ? value : null;
+
+    private static bool IsOn(DbConnection connection, string name) => Variable(connection, name) is not (null or "0" or "OFF");
+
+    private static string Is(JournalNames table) => $"table_schema = DATABASE() AND table_name = {Literal(table.Table)}";
+}

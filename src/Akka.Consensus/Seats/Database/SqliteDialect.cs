@@ -1,0 +1,49 @@
+using System.Data.Common;
+using Akka.Consensus.Journal;
+
+namespace Akka.Consensus.Seats.Database;
+
+/// <summary>SQLite, through Microsoft.Data.Sqlite.</summary>
+internal sealed class SqliteDialect : PluginDialect
+{
+    private const long SynchronousFull = 2;
+
+    // The driver has a pool for each spelling of a connection string.
+    public override string VoterPool => "";
+
+    // A pooled connection would keep the file open.
+    public override string CheckSuffix => ";Pooling=false";
+
+    public override string LimitPool(int idle) => "";
+
+    public override string NamePool(int pool) => "";
+
+    // SQLite has no schemas, and linq2db ignores the name.
+    public override string NameOf(JournalNames table) => Quote(table.Table);
+
+    public override string FindAnyTable => "SELECT 1 FROM sqlite_master WHERE type = 'table' LIMIT 1";
+
+    public override string FindTable(JournalNames table) => $"SELECT 1 FROM pragma_table_info({Literal(table.Table)})";
+
+    public override string ListUniqueColumns(JournalNames table) => $"""
+        SELECT i.name, coalesce(c.name, '') FROM pragma_index_list({Literal(table.Table)}) i, pragma_index_info(i.name) c
+        WHERE i."unique" AND NOT i.partial
+        """;
+
+    // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
+    public override string? FindLoss(DbConnection connection, bool assumeDurable)
+    {
+        var (mode, synchronous) = (connection.Query("PRAGMA journal_mode=WAL"), connection.Query("PRAGMA synchronous"));
+        return mode is "wal" && synchronous is long and >= SynchronousFull ? null
+            : $"must be a file that syncs every commit, but its journal_mode is '{mode}' and synchronous is {synchronous}. Name a file "
+            + "on a local disk in its connection-string.";
+    }
+
+    public override string? FindLossRisk(DbConnection connection) => !IsOnNetwork(connection.DataSource) ? null
+        : $"is the file '{connection.DataSource}' on a network share. SQLite's WAL mode does not work across hosts, so processes on "
+        + $"two hosts can corrupt the file. Use a local disk, or a database server. {JournalSettings.AssumeDurableHint}";
+
+    // On Windows, DriveInfo takes only paths with a drive letter. Elsewhere it describes the file system of any path.
+    private static bool IsOnNetwork(string file) => Path.IsPathRooted(file)
+        && (file.StartsWith(@"\\", StringComparison.Ordinal) || new DriveInfo(file).DriveType == DriveType.Network);
+}

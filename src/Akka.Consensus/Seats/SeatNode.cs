@@ -1,0 +1,129 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Journal;
+using Akka.Event;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Seats;
+
+/// <summary>Connects a node to its seat: reports its state, takes its peers from the table, and logs what it waits for.</summary>
+/// <remarks>Only the <see cref="KeeperThread"/> calls it.</remarks>
+internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper) : ISeatUser
+{
+    private static readonly TimeSpan FailurePatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
+
+    private readonly ILoggingAdapter _log = system.ConsensusLog("seat");
+    private readonly Episode _failure = new();
+    private NodeAddress[] _found = [];
+    private string? _loss;
+    private TimeSpan? _progressAt;
+
+    public NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
+    {
+        Leads = consensus.View.Leads,
+        LacksQuorum = Peers.Identity.Membership.IsKnown ? consensus.View.LacksQuorum : Peers.StandByFor is not [_, ..],
+        IsStopping = consensus.View.IsStopping || consensus.Failed.IsCompleted,
+        LongestSession = new[] { consensus.View.LongestSession, consensus.Settings.Client.SessionTimeToLive }.Max(),
+        ClearedLoss = consensus.Settings.Seats.ClearedLoss,
+    };
+
+    private Peers Peers => consensus.Peers;
+
+    public void Stepped()
+    {
+        var (seats, failure, wait) = keeper.Read(holder => (holder.Peers.ToList(), holder.Failure, holder.DescribeWait()));
+        Meet(seats);
+        foreach (var (loan, borrowed) in keeper.StartLoans())
+        {
+            _log.Warning("Too few voters run, so this process borrows the free seat {0} until the voters have changed.", loan.Seat.Name);
+            _ = new BorrowedNode(system, consensus, borrowed, loan);
+        }
+
+        if (!Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId) && keeper.Read(holder => holder.Loans.Current.Count == 0))
+            keeper.Plugins.CloseIdleConnections();
+        LogLoss(keeper.RecordedLoss);
+        var wasFailing = _failure.IsReported;
+        if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))
+        {
+            // A silent database is noticed late, so the time that remains may be much less than takeover-wait.
+            var remaining = keeper.Read(holder => holder.HeldUntil).TotalSeconds - JournalHold.Now.TotalSeconds;
+            _log.Warning("The database cannot be used, so no lock is granted. Held locks last for up to {0:0} s. {1}",
+                Math.Max(0, remaining), failure);
+        }
+        else if (wasFailing && failure is null)
+        {
+            _log.Info("The database can be used again.");
+        }
+
+        if (failure is null)
+            Peers.Database.NoteResponse(_loss ?? keeper.Plugins.LossRisk);
+
+        if (wait is null)
+        {
+            _progressAt = null;
+        }
+        else if (failure is null && !(Clock.Now - _progressAt < ProgressInterval))
+        {
+            // A short wait for a stopping holder is part of an ordinary deployment.
+            var isOrdinary = _progressAt is null && keeper.Read(holder =>
+                holder.Phase == SeatPhase.Waiting && holder.View.Table.Seats[holder.Seat!.Index].IsStopping);
+            _progressAt = Clock.Now;
+            if (isOrdinary)
+                _log.Info("{0}", wait);
+            else
+                _log.Warning("{0}", wait);
+        }
+    }
+
+    private void LogLoss(string? loss)
+    {
+        if (loss is not null && loss != _loss)
+            _log.Error("{0}", loss);
+        _loss = loss;
+    }
+
+    /// <summary>Two applications would share their voters, but could never form one Akka cluster. The later one stops.</summary>
+    private void YieldTo(Seat other, string name)
+    {
+        if (keeper.Opened.IsCompleted && keeper.Opened.Result.TakenIn < other.TakenIn)
+            return;
+        keeper.Lose(new JournalException($"The ActorSystem '{Security.Printable.Text(name)}' uses the group "
+            + $"'{consensus.Settings.Group}' in this database. Give each application its own akka.consensus.group. To rename an "
+            + "ActorSystem, stop all its replicas first."));
+    }
+
+    private void Meet(List<Seat> seats)
+    {
+        var found = new List<NodeAddress>();
+
+        // While this process waits, its own id still runs elsewhere.
+        foreach (var seat in seats.Where(seat => seat.Id != consensus.Settings.NodeId))
+        {
+            if (!NodeAddress.TryParse(seat.Address, out var address) || !address.HasGlobalScope)
+                continue;
+            if (address.System != system.Name)
+            {
+                YieldTo(seat, address.System);
+                continue;
+            }
+
+            found.Add(address);
+            Peers.Routes.Gates.Contacts!.Add(address);
+            Peers.AddJoined(seat.Id);
+
+            // A seat's former holder may still be a member of the cluster, so the table decides where its node runs.
+            if (Peers.Find(seat.Id) != address)
+                Peers.Add(seat.Id, address);
+        }
+
+        // The node of a released seat stays a member for a while. Akka would log an error for each attempt to reach its former address.
+        foreach (var gone in _found.Except(found))
+            Peers.Routes.Gates.Contacts!.Remove(gone);
+        _found = [.. found];
+        Peers.Discovery.Found = new FoundPeers([.. found], Search.Complete);
+    }
+}
