@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
-command -v dotnet > /dev/null || { echo "the .NET 10 SDK is missing: https://dotnet.microsoft.com/download"; exit 1; }
+command -v dotnet > /dev/null || { echo "the .NET 11 SDK is missing: https://dotnet.microsoft.com/download"; exit 1; }
 
 # The tiers gate and long start a PostgreSQL server for themselves, set the wall clock of processes, and open the console in a browser.
 # The chaos test cuts networks and stalls disks.
@@ -80,7 +80,7 @@ prepare() {
 build() { prepare "the build" dotnet build -c Release "$@"; }
 
 # Usage: tests ASSEMBLIES COMMAND... Fails if a test fails, if an assembly ends early, or if fewer assemblies have run any test.
-# Each assembly ends with a line such as: Passed!  - Failed: 0, Passed: 56, Skipped: 0, Total: 56, Duration: 1 s - Name.dll (net10.0)
+# Each assembly ends with a line such as: Passed!  - Failed: 0, Passed: 56, Skipped: 0, Total: 56, Duration: 1 s - Name.dll (net11.0)
 tests() {
   local assemblies=$1 output
   shift
@@ -89,17 +89,17 @@ tests() {
 }
 
 # Usage: specs Core.Tests|Tests|MultiNode.Tests FILTER
-specs() { tests 1 dotnet test "tests/Akka.Consensus.$1/bin/Release/net10.0/Akka.Consensus.$1.dll" --filter "$2"; }
+specs() { tests 1 dotnet test "tests/Akka.Consensus.$1/bin/Release/net11.0/Akka.Consensus.$1.dll" --filter "$2"; }
 
-simulation() { tests/Akka.Consensus.Simulation/bin/Release/net10.0/akka-consensus-simulation "$@"; }
+simulation() { tests/Akka.Consensus.Simulation/bin/Release/net11.0/akka-consensus-simulation "$@"; }
 
-chaos() { tests/Akka.Consensus.Chaos/bin/Release/net10.0/akka-consensus-chaos "$@"; }
+chaos() { tests/Akka.Consensus.Chaos/bin/Release/net11.0/akka-consensus-chaos "$@"; }
 
 # The benchmarks are not in the solution. What they refer to is already built, and tests may be running from it.
 benchmarks=tests/Akka.Consensus.Benchmarks
 build_benchmarks() { dotnet build -c Release --no-dependencies -p:RunAnalyzers=true "$benchmarks"; }
 
-benchmark() { "$benchmarks/bin/Release/net10.0/Akka.Consensus.Benchmarks" "$@"; }
+benchmark() { "$benchmarks/bin/Release/net11.0/Akka.Consensus.Benchmarks" "$@"; }
 
 logged() { grep -ahE "$@" "$results"/*.log || true; }
 

@@ -1,7 +1,7 @@
 # The image of akka-consensus. Built from the top of the repository:
 #   docker build --file src/Akka.Consensus.Cli/Dockerfile --tag akka-consensus .
 
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /source
 COPY global.json Directory.Build.props Directory.Packages.props .editorconfig ./
 COPY hocon hocon
@@ -10,7 +10,7 @@ COPY src src
 RUN find src -depth -type d \( -name bin -o -name obj \) -exec rm -rf {} \; \
  && dotnet publish src/Akka.Consensus.Cli --configuration Release --output /app
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 COPY --from=build /app /opt/akka-consensus
 # The folder belongs to the user that the node runs as, and a new volume gets that from here. `app` is in the base image.
 RUN ln -s /opt/akka-consensus/akka-consensus /usr/local/bin/akka-consensus \

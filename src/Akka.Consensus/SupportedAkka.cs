@@ -20,7 +20,7 @@ internal static class SupportedAkka
         if (version >= new Version(1, 6))
         {
             throw new ConsensusConfigurationException($"This release of Akka.Consensus does not support Akka.NET {version.ToString(3)}. "
-                + "Use Akka.NET 1.5.74 or a later 1.5 for all Akka packages. \"dotnet nuget why Akka\" shows which package brings it in.");
+                + "Use Akka.NET 1.5.75 or a later 1.5 for all Akka packages. \"dotnet nuget why Akka\" shows which package brings it in.");
         }
     }
 }

@@ -12,7 +12,7 @@ internal static class StandaloneVoters
     private const string Settings = "voter.conf";
 
     public static string Cli =>
-        Path.Combine(AppContext.BaseDirectory, "../../../../../src/Akka.Consensus.Cli/bin/Release/net10.0/akka-consensus");
+        Path.Combine(AppContext.BaseDirectory, "../../../../../src/Akka.Consensus.Cli/bin/Release/net11.0/akka-consensus");
 
     public static string[] CommandOf(int voter) =>
     [

@@ -106,7 +106,7 @@ public static class Tool
             StringComparison.Ordinal)
             ? "Release"
             : "Debug";
-        return ExecutableOf(Path.Combine(Repository.Root, "src", "Akka.Consensus.Cli", "bin", configuration, "net10.0",
+        return ExecutableOf(Path.Combine(Repository.Root, "src", "Akka.Consensus.Cli", "bin", configuration, "net11.0",
             "akka-consensus.dll"));
     }
 }

@@ -8,7 +8,7 @@ internal sealed class AkkaConsensus : LockService, IRestartable
 {
     // Use the original, not the copy next to this program: only the original is compiled ahead of time.
     public static readonly string Tool =
-        Path.GetFullPath("../../../../../src/Akka.Consensus.Cli/bin/Release/net10.0/akka-consensus", AppContext.BaseDirectory);
+        Path.GetFullPath("../../../../../src/Akka.Consensus.Cli/bin/Release/net11.0/akka-consensus", AppContext.BaseDirectory);
 
     private readonly LocalCluster _cluster;
 
