@@ -1,11 +1,12 @@
 using Akka.Consensus.Actors;
+using Akka.Consensus.Journal.LogFile;
 using Akka.Event;
-using Microsoft.Data.Sqlite;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>A voter whose disk is full for a while.</summary>
+[Trait("Tier", "gate")]
 public sealed class BackoffSpec : TestBed
 {
     private const int Failures = 5;
@@ -15,28 +16,21 @@ public sealed class BackoffSpec : TestBed
     public async Task A_role_that_fails_should_be_started_again_after_a_wait_that_doubles()
     {
         await using var voter = new SoleVoter(Folder,
-            $"journal.store = sqlite, restart {{ min-backoff = {Shortest.TotalMilliseconds}ms, max-backoff = 1h }}");
+            $"restart {{ min-backoff = {Shortest.TotalMilliseconds}ms, max-backoff = 1h }}");
         voter.Restarts.AreExpected = true;
         var errors = new Recorder<Error>().Listen(voter.System);
         await voter.LockOnceAsync();
-        Execute("CREATE TRIGGER full BEFORE INSERT ON journal BEGIN SELECT RAISE(ABORT, 'the disk is full'); END");
-        var voting = voter.LockOnceAsync();
+        Task voting;
+        List<Error> failed;
 
-        var failed = await errors.TakeAsync(Failures, error => error.LogClass == typeof(RoleActor));
-
-        Execute("DROP TRIGGER full");
+        using (new RefusedWrites(Path.Combine(Folder, JournalLog.FileName)))
+        {
+            voting = voter.LockOnceAsync();
+            failed = [.. await errors.TakeAsync(Failures, error => error.LogClass == typeof(RoleActor))];
+        }
 
         await voting;
         var waits = failed.Zip(failed.Skip(1), (one, next) => next.Timestamp - one.Timestamp);
         Assert.All(waits.Index(), w => Assert.True(w.Item >= Shortest * Math.Pow(2, w.Index), string.Join(", ", waits)));
-    }
-
-    private void Execute(string sql)
-    {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(Folder, "journal.db")};Pooling=false;Default Timeout=30");
-        connection.Open();
-        using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        command.ExecuteNonQuery();
     }
 }

@@ -39,7 +39,7 @@ public sealed class JournalClosingSpec : IDisposable
         {
             var next = Create();
             started.Set();
-            return (next, JournalExtension.Get(next));
+            return (next, Open(next));
         });
         started.Wait();
         Assert.False(journal.Closed.IsCompleted);
@@ -56,7 +56,7 @@ public sealed class JournalClosingSpec : IDisposable
         var running = Start(out _);
         var second = Create();
 
-        var refused = Assert.Throws<JournalException>(() => JournalExtension.Get(second));
+        var refused = Assert.Throws<JournalException>(() => Open(second));
 
         Assert.Contains("in use", refused.Message, StringComparison.Ordinal);
         await second.Terminate();
@@ -69,6 +69,8 @@ public sealed class JournalClosingSpec : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
+    private static JournalExtension Open(ActorSystem system) => JournalExtension.OpenDirectory((ExtendedActorSystem)system, _ => { });
+
     /// <summary>Termination callbacks run one by one, newest first, and WhenTerminated waits only for the newest.</summary>
     private void HoldUpClosing(ActorSystem system)
     {
@@ -79,7 +81,7 @@ public sealed class JournalClosingSpec : IDisposable
     private ActorSystem Start(out JournalExtension journal)
     {
         var system = Create();
-        journal = JournalExtension.Get(system);
+        journal = Open(system);
         return system;
     }
 

@@ -19,11 +19,11 @@ public sealed class JournalLogSpec : IDisposable
     public static TheoryData<string, Action<string>, string> Damages => new()
     {
         { "deleted", File.Delete, "it is missing" },
-        { "emptied", f => JournalFileSpec.Cut(f, 0), "it is empty" },
-        { "cut in its header", f => JournalFileSpec.Cut(f, 20), "header" },
-        { "cut after its header", f => JournalFileSpec.Cut(f, BatchFormat.HeaderSize), "all rows of one role are missing" },
-        { "cut in the middle", f => JournalFileSpec.Cut(f, EndOf(f) / 2), $"row {Rows} was on disk" },
-        { "cut by a byte", f => JournalFileSpec.Cut(f, EndOf(f) - 1), $"it ends with row {Rows - 1}" },
+        { "emptied", f => Cut(f, 0), "it is empty" },
+        { "cut in its header", f => Cut(f, 20), "header" },
+        { "cut after its header", f => Cut(f, BatchFormat.HeaderSize), "all rows of one role are missing" },
+        { "cut in the middle", f => Cut(f, EndOf(f) / 2), $"row {Rows} was on disk" },
+        { "cut by a byte", f => Cut(f, EndOf(f) - 1), $"it ends with row {Rows - 1}" },
         { "overwritten", f => File.WriteAllText(f, new string('x', 100_000)), "header" },
         { "erased in one sector", f => Change(f, content => content.AsSpan(512, 512).Clear()), "another one follows it" },
     };
@@ -92,28 +92,6 @@ public sealed class JournalLogSpec : IDisposable
         }
     }
 
-    [Theory(DisplayName = "A data directory should keep the format of its journal, regardless of the setting")]
-    [InlineData(JournalSettings.File, JournalSettings.Sqlite, "journal.dat")]
-    [InlineData(JournalSettings.Sqlite, JournalSettings.File, "journal.db")]
-    public void A_directory_should_keep_its_format(string first, string later, string name)
-    {
-        Open(first).Dispose();
-
-        using var store = Open(later);
-
-        Assert.Equal(_folder.In(name), store.Name);
-    }
-
-    [Fact]
-    public void A_directory_with_two_journals_should_be_refused()
-    {
-        Open(JournalSettings.Sqlite).Dispose();
-        RowFile.Create(Log);
-
-        Assert.Contains("two journals", Assert.Throws<JournalException>(() => Open(JournalSettings.File)).Message,
-            StringComparison.Ordinal);
-    }
-
     public void Dispose() => _folder.Dispose();
 
     private static List<IEvent> Expected(int rows) => [.. Enumerable.Range(1, rows).Select(i => new Happened($"event {i}"))];
@@ -124,14 +102,18 @@ public sealed class JournalLogSpec : IDisposable
         return (int)new RowFileScan(handle).Index.End;
     }
 
+    private static void Cut(string file, long length)
+    {
+        using var open = new FileStream(file, FileMode.Open);
+        open.SetLength(length);
+    }
+
     private static void Change(string file, Action<byte[]> change)
     {
         var content = File.ReadAllBytes(file);
         change(content);
         File.WriteAllBytes(file, content);
     }
-
-    private EmbeddedStore Open(string store) => EmbeddedStore.Open(new JournalSettings(store, "", _folder.Path, "default/node-1"));
 
     /// <summary>Runs one incarnation of a role: reads the existing rows and adds new ones.</summary>
     /// <returns>The events that were read.</returns>

@@ -141,7 +141,7 @@ public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
             Database().RequireDurable();
         }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
 
-        Assert.Equal("wal", SqlitePluginSpec.Execute(Connection, "PRAGMA journal_mode"));
+        Assert.Equal("wal", SqliteStatement.Execute(Connection, "PRAGMA journal_mode"));
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    protected override void Execute(string sql) => SqlitePluginSpec.Execute(Connection, sql);
+    protected override void Execute(string sql) => SqliteStatement.Execute(Connection, sql);
 }
 
 [Collection(PostgresVoters.Name)]

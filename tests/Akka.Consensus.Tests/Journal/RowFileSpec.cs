@@ -12,7 +12,7 @@ public sealed class RowFileSpec : IDisposable
     private readonly Random _random = new(20261226);
     private readonly string _path;
 
-    public RowFileSpec() => RowFile.Create(_path = _folder.In(JournalLog.FileName));
+    public RowFileSpec() => RowFile.Create(_path = _folder.In(JournalLog.FileName), []);
 
     [Fact]
     public void Any_writes_deletions_and_restarts_should_keep_exactly_the_rows_that_were_not_deleted()

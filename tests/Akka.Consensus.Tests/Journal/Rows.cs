@@ -2,6 +2,8 @@ using System.Runtime.Serialization;
 using System.Text;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.LogFile;
+using Akka.Consensus.Serialization;
 using Akka.Serialization;
 
 namespace Akka.Consensus.Tests.Journal;
@@ -43,10 +45,8 @@ internal sealed class RowsSerializer() : SerializerWithStringManifest(null!)
 }
 
 /// <summary>A journal without its snapshots. The spec disposes it.</summary>
-internal sealed class RowsOf(IEmbeddedJournal journal) : IJournalStore
+internal sealed class RowsOf(JournalLog journal) : IJournalStore
 {
-    public string? Notice => null;
-
     public JournalHold Hold { get; } = new();
 
     public string Name => journal.Name;
@@ -55,11 +55,22 @@ internal sealed class RowsOf(IEmbeddedJournal journal) : IJournalStore
 
     public bool IsDamage(Exception failure) => false;
 
-    public IJournalTable OpenTable(Actor.ExtendedActorSystem system) => journal.OpenTable(system);
+    public IJournalTable OpenTable(Actor.ExtendedActorSystem system) => journal;
 
     public ISnapshotTable OpenSnapshotTable(Actor.ExtendedActorSystem system) => throw new NotSupportedException();
 
     public void Dispose()
     {
     }
+}
+
+/// <summary>A row that no role of the library has written.</summary>
+internal static class ForeignRow
+{
+    /// <summary>Writes the first row of the persistence id "role".</summary>
+    public static Task<Done> WriteAsync(IJournalTable journal) => journal.Thread.RunAsync(() =>
+    {
+        journal.Write([new Persistence.Persistent(new StoredRow([1]), 1, "role")]);
+        return Done.Instance;
+    });
 }

@@ -30,17 +30,15 @@ public sealed class SnapshotPiecesSpec : IAsyncLifetime, IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    [Theory(DisplayName = "A large snapshot should replace the last one, and be in pieces only if no earlier release can come back")]
-    [InlineData(Versions.Third, 3)]
-    [InlineData(Versions.Third - 1, 0)]
-    public async Task A_large_snapshot_should_be_read_back(int level, long pieces)
+    [Fact(DisplayName = "A large snapshot should replace the last one, and be in pieces")]
+    public async Task A_large_snapshot_should_be_read_back()
     {
-        await SaveAsync(Of(level, mebibytes: 7));
-        var snapshot = Of(level, mebibytes: 5);
+        await SaveAsync(Of(Versions.Third, mebibytes: 7));
+        var snapshot = Of(Versions.Third, mebibytes: 5);
 
         await SaveAsync(snapshot);
 
-        Assert.Equal(pieces, Execute(Pieces));
+        Assert.Equal(3L, Execute(Pieces));
         Assert.True(await LoadAsync() is { IsWhole: true } loaded && loaded.Checksum == snapshot.Checksum);
     }
 
@@ -87,5 +85,5 @@ public sealed class SnapshotPiecesSpec : IAsyncLifetime, IAsyncDisposable
     private Task<Snapshot?> LoadAsync() => Table.Thread.RunAsync(() => Table.Load(Id, NoLogger.Instance));
 
     private object? Execute(string sql) =>
-        SqlitePluginSpec.Execute($"Data Source={Path.Combine(_folder, "snapshots.db")};Pooling=false", sql);
+        SqliteStatement.Execute($"Data Source={Path.Combine(_folder, "snapshots.db")};Pooling=false", sql);
 }

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats.Database;
+using Akka.Consensus.Tests.Seats;
 using Microsoft.Data.Sqlite;
 using Microsoft.SqlServer.TransactSql.ScriptDom;
 using Xunit;
@@ -82,7 +83,7 @@ public sealed class SqlServerDialectSpec
     public void A_start_should_warn_once_that_SQL_Server_is_untested(string journal, string snapshots, int count)
     {
         var config = ConfigurationFactory.ParseString($"akka.persistence.snapshot-store.sql.provider-name = {Quoted(snapshots)}")
-            .WithFallback(PluginVoterSpec.Plugins(journal, "unused"));
+            .WithFallback(SqlPlugins.For(journal, "unused"));
         var settings = JournalSettings.Create(Consensus.DefaultConfig().GetConfig("akka.consensus"));
 
         var warnings = PluginChecks.WarnOfUntested(config, ActorSystemSetup.Empty, settings).ToList();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A voter on the default store, the log file.</summary>
+/// <summary>A voter on its log file.</summary>
 public sealed class VoterLogSpec : IDisposable
 {
     private const string Acceptor = "default-acceptor";
@@ -37,6 +37,17 @@ public sealed class VoterLogSpec : IDisposable
 
         Assert.Contains($"'{Log}' is damaged", reason, StringComparison.Ordinal);
         Assert.Contains($"'{Acceptor}'", reason, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "A voter whose configured founders differ from those in its journal should stop and report it")]
+    public async Task A_voter_with_other_founders_should_stop()
+    {
+        await using (var first = new SoleVoter(_folder.Path))
+            await first.LockOnceAsync();
+
+        await using var voter = new SoleVoter(_folder.Path, "members = [node-1, node-2, node-3]");
+
+        Assert.Contains("node-2", await voter.FailedAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

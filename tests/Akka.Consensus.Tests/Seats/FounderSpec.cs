@@ -3,6 +3,8 @@ using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats;
 using Akka.Consensus.Tests.Journal;
+using Akka.Consensus.Tests.Wires;
+using Microsoft.Data.Sqlite;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;
@@ -41,7 +43,7 @@ public sealed class FounderSpec : SeatBed
         var keeper = founder.Keeper;
         await founder.DisposeAsync();
         var table = keeper.Read(holder => holder.View.Table) with { Revision = 0 };
-        using (var statements = new SeatStatements(PluginVoterSpec.Plugins(Provider, Connection)))
+        using (var statements = new SeatStatements(SqlPlugins.For(Provider, Connection)))
             statements.Run(new InsertRows(new RowBatch(SeatTable.Stream, table.Next, [table.ToRow()])));
 
         var successor = await StartAsync(MissingBackup);
@@ -52,9 +54,8 @@ public sealed class FounderSpec : SeatBed
     [Fact]
     public async Task No_group_should_begin_beside_one_with_the_store_plugin()
     {
-        var plugins = PluginVoterSpec.Plugins(Provider, Connection);
-        await using (var voter = new SoleVoter(Path.Combine(Folder, "voter"), "journal.store = plugin", further: plugins))
-            await voter.LockOnceAsync();
+        await ReleasedVoter.PluginOnSqlite.ExtractAsync(Path.Combine(Folder, "former"));
+        File.Move(Path.Combine(Folder, "former", "application.db"), new SqliteConnectionStringBuilder(Connection).DataSource, overwrite: true);
 
         var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync());
 

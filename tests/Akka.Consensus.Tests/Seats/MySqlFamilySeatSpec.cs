@@ -51,20 +51,9 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
     [Fact]
     public void A_missing_database_should_be_recognized()
     {
-        using var plugins = SeatStartSpec.PluginsOf(PluginVoterSpec.Plugins(Provider, $"{Connection};Database=missing"));
+        using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For(Provider, $"{Connection};Database=missing"));
 
         Assert.True(DatabaseErrors.IsMissingDatabase(Assert.Throws<IOException>(plugins.Prepare)));
-    }
-
-    [Fact]
-    public async Task The_store_plugin_should_also_write_pieces_that_fit()
-    {
-        await ShortenAsync("message BLOB NOT NULL", "snapshot BLOB");
-        Configuration.Config tables = "akka.persistence { journal.sql.auto-initialize = off, snapshot-store.sql.auto-initialize = off }";
-        await using var voter = new SoleVoter(Path.Combine(Folder, "voter"), "journal.store = plugin",
-            further: tables.WithFallback(PluginVoterSpec.Plugins(Provider, Connection)));
-
-        await AssertLargeValuesAreKeptAsync(JournalExtension.Get(voter.System));
     }
 
     [Fact]
@@ -92,21 +81,6 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
         MakeOpenConnectionsReadOnly();
 
         Assert.True(await replica.TokenAsync() > token);
-    }
-
-    [Fact]
-    public async Task The_store_plugin_should_leave_the_connections_of_a_read_only_server()
-    {
-        await (await StartAsync()).DisposeAsync();
-        Execute("TRUNCATE journal; TRUNCATE snapshot");
-        Configuration.Config tables = "akka.persistence { journal.sql.auto-initialize = off, snapshot-store.sql.auto-initialize = off }";
-        await using var voter = new SoleVoter(Path.Combine(Folder, "voter"), "journal.store = plugin",
-            further: tables.WithFallback(PluginVoterSpec.Plugins(Provider, Connection)));
-        await voter.LockOnceAsync();
-
-        MakeOpenConnectionsReadOnly();
-
-        Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("key", "first").WaitAsync(Patience));
     }
 
     public override async Task DisposeAsync()

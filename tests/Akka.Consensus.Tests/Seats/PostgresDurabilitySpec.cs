@@ -41,24 +41,9 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
         await SetAsync("fsync", "off");
 
         Assert.Contains(Vouched, (await Assert.ThrowsAsync<JournalException>(() => StartAsync())).Message, StringComparison.Ordinal);
-        Assert.Contains(Vouched, PluginVoterSpec.Refusal(() => PluginVoter()), StringComparison.Ordinal);
 
         await using var replica = await StartAsync(Vouched);
         await replica.TokenAsync();
-        await using var voter = PluginVoter(Vouched);
-        await voter.LockOnceAsync();
-    }
-
-    [Fact]
-    public void The_store_postgresql_should_warn_of_asynchronous_standbys_unless_the_server_is_vouched_for()
-    {
-        using var pair = new PostgresWithStandby();
-        var settings = new JournalSettings(JournalSettings.PostgreSql, pair.ConnectionTo("postgres"), Folder, "default/node-1");
-        using (var store = PostgresStore.Open(settings))
-            Assert.Contains(Asynchronous, store.Notice, StringComparison.Ordinal);
-
-        using var vouched = PostgresStore.Open(settings with { AssumeDurable = true });
-        Assert.Null(vouched.Notice);
     }
 
     [Fact]
@@ -145,7 +130,6 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
 
         await standby.Open();
         Assert.Contains(Asynchronous, Warning(), StringComparison.Ordinal);
-        Assert.Null(Warning(isVouched: true));
 
         server.Execute(_database, "REVOKE SELECT ON pg_stat_replication FROM PUBLIC");
         Assert.Null(Warning());
@@ -163,10 +147,10 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
             Assert.Null(Warning());
         }
 
-        string? Warning(bool isVouched = false)
+        string? Warning()
         {
             using var connection = Open($"Username={_database}_user");
-            return PostgresChecks.RequireDurable(connection, _database, isVouched);
+            return PostgresChecks.FindLossRisk(connection);
         }
     }
 
@@ -193,7 +177,4 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
 
     private Task<Replica> StartAsync(string settings = "", string? connection = null) =>
         Replica.StartAsync(akka => akka.WithSqlPersistence(connection ?? server.ConnectionTo(_database), "PostgreSQL"), Folder, settings);
-
-    private SoleVoter PluginVoter(string settings = "") => new(Path.Combine(Folder, "voter"), $"journal.store = plugin, {settings}",
-        further: PluginVoterSpec.Plugins("PostgreSQL", server.ConnectionTo(_database)));
 }

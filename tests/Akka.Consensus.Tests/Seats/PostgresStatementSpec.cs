@@ -64,7 +64,7 @@ public sealed class PostgresStatementSpec(PostgresServer server) : StatementSpec
     [Fact]
     public async Task An_update_should_have_its_own_timeout_in_place_of_the_applications()
     {
-        using var seat = new SeatStatements(PluginVoterSpec.Plugins(Provider, $"{Connection};Command Timeout=0"));
+        using var seat = new SeatStatements(SqlPlugins.For(Provider, $"{Connection};Command Timeout=0"));
         seat.Run(Insert("a", first: 1));
         await using var other = new NpgsqlConnection($"{Connection};Pooling=false");
         await other.OpenAsync();

@@ -73,13 +73,13 @@ public abstract class SeatBed : TestBed
     });
 
     /// <summary>Runs a statement, and returns its first value.</summary>
-    protected object? Execute(string sql) => SqlitePluginSpec.Execute(Connection, sql);
+    protected object? Execute(string sql) => SqliteStatement.Execute(Connection, sql);
 
     /// <summary>Chooses a seat without starting its node. The caller releases it.</summary>
     protected Task<Config> ChooseSeatAsync()
     {
         Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
-        return Task.Run(() => Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+        return Task.Run(() => Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))));
     }
 
     /// <param name="settings">Go below <c>akka.consensus</c>.</param>

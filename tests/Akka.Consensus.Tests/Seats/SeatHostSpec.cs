@@ -137,7 +137,7 @@ public sealed class SeatHostSpec : TestBed
         CreateDatabase();
         Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}\n{setting}";
 
-        var config = await Task.Run(() => Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+        var config = await Task.Run(() => Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))));
 
         ChosenSeat.Claim(new(config.GetString("akka.consensus.node-id"))).Release();
         Assert.Equal(value, config.GetString(Reuse));
@@ -217,7 +217,7 @@ public sealed class SeatHostSpec : TestBed
     private void CreateDatabase()
     {
         Directory.CreateDirectory(DatabaseFolder);
-        SqlitePluginSpec.Execute(Connection, "CREATE TABLE dishes (id INTEGER)");
+        SqliteStatement.Execute(Connection, "CREATE TABLE dishes (id INTEGER)");
     }
 
     private Task<IHost> StartAsync(IHost host) => Task.Run(() => StartHostAsync(host));

@@ -117,7 +117,7 @@ public sealed class SeatLossSpec : SeatBed
 
     private async Task<DataLoss> LoseRowAsync(Replica replica)
     {
-        await PluginVoterSpec.WriteRowAsync(JournalExtension.Get(replica.System).Journal);
+        await ForeignRow.WriteAsync(JournalExtension.Get(replica.System).Journal);
         Execute("DELETE FROM journal WHERE persistence_id LIKE '%/role'");
         await UntilRepairedAsync(replica, () => Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%/role'") is 1L);
         return replica.Keeper.Read(holder => holder.View.Table.Loss!);

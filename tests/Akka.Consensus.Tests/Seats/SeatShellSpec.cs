@@ -68,7 +68,7 @@ public sealed class SeatShellSpec : TestBed
         await UntilIdleAsync(replica);
         var (journal, takeover) = (JournalExtension.Get(replica.System).Journal, new TaskCompletionSource());
         var delayed = _faults.DelayAsync<InsertRows>(IsOf("role"), takeover.Task);
-        var write = PluginVoterSpec.WriteRowAsync(journal);
+        var write = ForeignRow.WriteAsync(journal);
         await delayed;
 
         ChangeTable(replica, table => table.With(table.Seats[0].TakenBy(process: 2, TimeSpan.FromHours(1), table.Next)));
@@ -137,7 +137,7 @@ public sealed class SeatShellSpec : TestBed
         await using (var former = await StartAsync())
         {
             await former.Consensus.JournalOpened;
-            await PluginVoterSpec.WriteRowAsync(JournalExtension.Get(former.System).Journal);
+            await ForeignRow.WriteAsync(JournalExtension.Get(former.System).Journal);
         }
 
         var replica = await StartAsync();
@@ -145,10 +145,10 @@ public sealed class SeatShellSpec : TestBed
         var journal = JournalExtension.Get(replica.System).Journal;
         Assert.Equal(1, await journal.Thread.RunAsync(() => journal.Highest("role")));
 
-        SqlitePluginSpec.Execute(Connection, "DELETE FROM journal WHERE persistence_id LIKE '%/role'");
+        SqliteStatement.Execute(Connection, "DELETE FROM journal WHERE persistence_id LIKE '%/role'");
 
         await UntilAsync(() =>
-            SqlitePluginSpec.Execute(Connection, "SELECT count(*) FROM journal WHERE persistence_id LIKE '%/role'") is 1L);
+            SqliteStatement.Execute(Connection, "SELECT count(*) FROM journal WHERE persistence_id LIKE '%/role'") is 1L);
     }
 
     [Fact]
@@ -326,7 +326,7 @@ public sealed class SeatShellSpec : TestBed
         Write("default-acceptor", count: 700, i => former.RowBase + 5000 + i);
         Write("default-acceptor/pieces", count: 300, i => former.RowBase + (i * 1024));
         events.Thread.Close();
-        SqlitePluginSpec.Execute(Connection, $"UPDATE journal SET identifier = 987654 WHERE persistence_id LIKE '%{former.Prefix}%'");
+        SqliteStatement.Execute(Connection, $"UPDATE journal SET identifier = 987654 WHERE persistence_id LIKE '%{former.Prefix}%'");
 
         var steps = new ConcurrentQueue<long>();
         _faults.Observer = statement =>
@@ -340,14 +340,14 @@ public sealed class SeatShellSpec : TestBed
             events.Write(former.Prefix + stream, Enumerable.Range(1, count).Select(i => (number(i), (object)new byte[1])));
     }
 
-    private long CountRows(string stream, long upTo) => (long)SqlitePluginSpec.Execute(Connection,
+    private long CountRows(string stream, long upTo) => (long)SqliteStatement.Execute(Connection,
         $"SELECT count(*) FROM journal WHERE persistence_id LIKE '%{stream}' AND sequence_number <= {upTo} AND NOT deleted")!;
 
     /// <summary>Chooses a seat without starting its node. The caller releases it.</summary>
     private Task<Config> ChooseSeatAsync()
     {
         Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
-        return Task.Run(() => Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+        return Task.Run(() => Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))));
     }
 
     private async Task<Replica> StartAsync(string settings = "")

@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
@@ -7,7 +8,11 @@ using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Hosting;
+using Akka.Persistence.Query;
 using Akka.Persistence.Sql.Hosting;
+using Akka.Persistence.Sql.Query;
+using Akka.Streams;
+using Akka.Streams.Dsl;
 using LinqToDB;
 using Xunit;
 
@@ -33,7 +38,7 @@ public abstract class SeatSpec : TestBed
     {
         if (!isEmpty)
             Execute("CREATE TABLE dishes (id INTEGER)");
-        using var plugins = SeatStartSpec.PluginsOf(PluginVoterSpec.Plugins(Provider, Connection));
+        using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For(Provider, Connection));
 
         // A start repeats the call too. The plugin's first statement in a process takes long, because the runtime compiles much code.
         await UntilAsync(() => Record.Exception(plugins.Prepare) switch
@@ -182,6 +187,47 @@ public abstract class SeatSpec : TestBed
             Assert.Contains("has lost the journal of the voter seat-0", await second.Consensus.Failed.WaitAsync(Patience));
 
         Assert.StartsWith("seat-1~", (await StartAsync("seats.takeover-wait = 5s")).Id, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_replay_should_find_large_rows_after_many_deleted_ones()
+    {
+        var replica = await StartAsync();
+        await replica.TokenAsync();
+        var table = JournalExtension.Get(replica.System).Journal;
+        int[] mebibytes = [3, 19, .. Enumerable.Repeat(1, 18)];
+        var rows = Enumerable.Range(1, 680).Select(number => BitConverter.GetBytes(number))
+            .Concat(mebibytes.Select(size => SnapshotPiecesSpec.Of(Core.Members.Versions.Fourth, size).State.ToArray())).ToList();
+
+        var read = await table.Thread.RunAsync(() =>
+        {
+            table.Write([.. rows.Select((row, i) => new Persistence.Persistent(new StoredRow(row), i + 1, "role"))]);
+            table.Delete("role", upTo: 300);
+            var found = new List<Persistence.IPersistentRepresentation>();
+            while (table.Read("role", (found.LastOrDefault()?.SequenceNr ?? 0) + 1, table.Highest("role"), max: 256) is [_, ..] page)
+                found.AddRange(page);
+            return found;
+        });
+
+        Assert.Equal(rows[300..], read.Select(row => ((StoredRow)row.Payload).Bytes), (one, other) => one.AsSpan().SequenceEqual(other));
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_process_without_this_library_should_read_all_events()
+    {
+        await using (var replica = await StartAsync())
+            await replica.TokenAsync();
+        var reader = StartSystem("reader", ConfigurationFactory.ParseString($$"""
+            akka.persistence.query.journal.sql { provider-name = "{{Provider}}", connection-string = {{Quoted(Connection)}} }
+            akka.persistence.journal.sql.auto-initialize = off
+            """).WithFallback(SqlPlugins.For(Provider, Connection)));
+
+        var events = await PersistenceQuery.Get(reader).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier)
+            .CurrentAllEvents(Offset.NoOffset()).RunWith(Sink.Seq<EventEnvelope>(), reader.Materializer()).WaitAsync(Patience);
+
+        Assert.Equal([typeof(byte[])], events.Select(e => e.Event.GetType()).Distinct());
     }
 
     public override async Task DisposeAsync()

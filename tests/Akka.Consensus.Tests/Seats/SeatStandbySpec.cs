@@ -7,7 +7,7 @@ using static Akka.Consensus.Tests.Postgres.PostgresWithStandby;
 
 namespace Akka.Consensus.Tests.Seats;
 
-/// <summary>Seats and the store <c>plugin</c> on a PostgreSQL primary with a synchronous standby.</summary>
+/// <summary>Seats on a PostgreSQL primary with a synchronous standby.</summary>
 [Collection(PostgresSeats.Name)]
 [Trait("Tier", "gate")]
 public sealed class SeatStandbySpec : TestBed, IDisposable
@@ -40,50 +40,6 @@ public sealed class SeatStandbySpec : TestBed, IDisposable
         Assert.Null(replica.Keeper.RecordedLoss);
         await replica.DisposeAsync();
         Assert.Equal("first", await (await StartAsync(_servers.ConnectionTo(Database))).DecideAsync("second"));
-    }
-
-    [Fact]
-    public async Task A_voter_with_the_store_plugin_should_decide_nothing_whose_commit_was_cancelled()
-    {
-        await using var voter = new SoleVoter(Folder, "client.request-timeout = 5m, journal.store = plugin",
-            further: PluginVoterSpec.Plugins("PostgreSQL", _servers.ConnectionTo(Database)));
-        await voter.LockOnceAsync();
-        _servers.CutOffStandby();
-
-        var decision = ConsensusRegister.Get(voter.System).DecideAsync("key", "first");
-        await CancelCommitsAsync(voter.Consensus, decision);
-        _servers.ReattachStandby();
-
-        Assert.Equal("first", await decision.WaitAsync(Patience));
-    }
-
-    [Theory]
-    [InlineData(false, "REVOKE UPDATE ON journal FROM shop")]
-    [InlineData(true, "REVOKE UPDATE ON journal FROM shop")]
-    [InlineData(true, """
-        CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'The journal is append-only.'; END $$;
-        CREATE TRIGGER append_only BEFORE UPDATE ON journal EXECUTE FUNCTION refuse()
-        """)]
-    public async Task A_voter_with_the_store_plugin_should_need_no_update_and_warn_only_beside_a_standby(bool hasStandby, string hardening)
-    {
-        _servers.Execute(Database, "CREATE ROLE shop LOGIN; GRANT ALL ON SCHEMA public TO shop");
-        await using (var first = Start())
-            await first.LockOnceAsync();
-        _servers.Execute(Database, hardening);
-        if (!hasStandby)
-        {
-            _servers.Execute(Database, "ALTER SYSTEM SET synchronous_standby_names = ''");
-            _servers.Execute(Database, "SELECT pg_reload_conf()");
-            await UntilAsync(() => _servers.Execute(Database, "SHOW synchronous_standby_names") is "");
-        }
-
-        await using var voter = Start();
-        await voter.LockOnceAsync();
-
-        Assert.Equal(hasStandby ? 1 : 0, voter.Log.Warnings.Count(line => line.Contains("GRANT UPDATE", StringComparison.Ordinal)));
-
-        SoleVoter Start() => new(Folder, "journal.store = plugin", further: ConfigurationFactory.ParseString("akka.loglevel = WARNING")
-            .WithFallback(PluginVoterSpec.Plugins("PostgreSQL", $"{_servers.ConnectionTo(Database)};Username=shop")));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     {
         var user = $"{_database}_user";
         server.Execute(_database, $"CREATE USER {user}; REVOKE CREATE ON SCHEMA public FROM PUBLIC");
-        using var plugins = PluginsOf(PluginVoterSpec.Plugins("PostgreSQL", $"{Connection};Username={user}"));
+        using var plugins = PluginsOf(SqlPlugins.For("PostgreSQL", $"{Connection};Username={user}"));
 
         Assert.Contains("permission denied for schema", Assert.Throws<IOException>(plugins.Prepare).Message, StringComparison.Ordinal);
 
@@ -41,7 +41,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     public void A_missing_schema_or_table_should_be_named_as_worth_a_retry(string setting, string words)
     {
         Configuration.Config changed = $"akka.persistence.{setting}";
-        using var plugins = PluginsOf(changed.WithFallback(PluginVoterSpec.Plugins("PostgreSQL", Connection)));
+        using var plugins = PluginsOf(changed.WithFallback(SqlPlugins.For("PostgreSQL", Connection)));
 
         Assert.Contains(words, Assert.Throws<IOException>(plugins.Prepare).Message, StringComparison.Ordinal);
     }
@@ -62,7 +62,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     public void A_missing_database_should_be_explained_by_the_order_of_the_start()
     {
         var config = Configuration.ConfigurationFactory.ParseString($"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}")
-            .WithFallback(PluginVoterSpec.Plugins("PostgreSQL", server.ConnectionTo("missing"))).WithFallback(Consensus.DefaultConfig());
+            .WithFallback(SqlPlugins.For("PostgreSQL", server.ConnectionTo("missing"))).WithFallback(Consensus.DefaultConfig());
 
         var refusal = Assert.Throws<JournalException>(() =>
             SeatStart.Choose(ConsensusSettings.Create(config), config, ActorSystemSetup.Empty, waitsForDatabase: () => false));

@@ -163,7 +163,7 @@ public sealed class SeatStopSpec : TestBed
     private Task<Config> ChooseAsync(StartGuard guard, string connection)
     {
         Config own = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)}, seats.takeover-wait = 1h }}";
-        var config = own.WithFallback(PluginVoterSpec.Plugins(Provider, connection)).WithFallback(Consensus.DefaultConfig());
+        var config = own.WithFallback(SqlPlugins.For(Provider, connection)).WithFallback(Consensus.DefaultConfig());
         return Task.Run(() => SeatStart.Choose(ConsensusSettings.Create(config), config, ActorSystemSetup.Create(_faults.Setup), guard))
             .WaitAsync(Patience);
     }

@@ -51,7 +51,7 @@ public abstract class SilentConnectionSpec(int port) : TestBed
     [Fact]
     public void A_timeout_of_the_voters_own_pool_should_not_advise_a_larger_pool()
     {
-        var config = PluginVoterSpec.Plugins(Provider, $"{Connection};{QuickConnect}");
+        var config = SqlPlugins.For(Provider, $"{Connection};{QuickConnect}");
         using var seat = new SeatStatements(config);
         using var busy = Connect(seat.Plugins.Database.Pool.ConnectionStringOf(0)!);
         busy.Open();

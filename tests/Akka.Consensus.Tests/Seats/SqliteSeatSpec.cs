@@ -147,7 +147,7 @@ public sealed class SqliteSeatSpec : SeatSpec
             """;
 
         var other = Actor.ActorSystem.Create("billing",
-            Consensus.Identify(settings.WithFallback(PluginVoterSpec.Plugins(Provider, Connection))));
+            Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))));
 
         Assert.Contains("its own akka.consensus.group", await Consensus.Get(other).Failed.WaitAsync(Patience));
         await other.Terminate();
@@ -364,7 +364,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         Assert.Equal(5, application.GetInt("circuit-breaker.max-failures"));
     }
 
-    protected override object? Execute(string sql) => SqlitePluginSpec.Execute(Connection, sql);
+    protected override object? Execute(string sql) => SqliteStatement.Execute(Connection, sql);
 
     protected override void RefuseInserts() =>
         Execute("CREATE TRIGGER refuse BEFORE INSERT ON journal BEGIN SELECT RAISE(ABORT, 'the disk is full'); END");

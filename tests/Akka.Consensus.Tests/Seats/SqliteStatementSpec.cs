@@ -40,7 +40,7 @@ public sealed class SqliteStatementSpec : StatementSpec
         Assert.Equal("The plugin did not respond.", seat.Try(Insert("a", first: 1)).Failure);
     }
 
-    protected override object? Execute(string sql) => SqlitePluginSpec.Execute(Connection, sql);
+    protected override object? Execute(string sql) => SqliteStatement.Execute(Connection, sql);
 
     private sealed class Unserializable(string reason)
     {

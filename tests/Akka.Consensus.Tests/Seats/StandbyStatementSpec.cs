@@ -17,7 +17,7 @@ public sealed class StandbyStatementSpec : IDisposable
     [Fact]
     public async Task A_cancelled_commit_should_fail_an_update_on_each_new_connection()
     {
-        using var seat = new SeatStatements(PluginVoterSpec.Plugins("PostgreSQL", _servers.ConnectionTo(Database)));
+        using var seat = new SeatStatements(SqlPlugins.For("PostgreSQL", _servers.ConnectionTo(Database)));
         seat.Run(Insert("a", first: 1));
         _servers.MakeSynchronous();
         _servers.CutOffStandby();
@@ -35,7 +35,7 @@ public sealed class StandbyStatementSpec : IDisposable
     public async Task A_standby_should_say_that_it_is_one_and_confirm_no_update()
     {
         await using var name = new TcpProxy(_servers.PrimaryPort);
-        using var seat = new SeatStatements(PluginVoterSpec.Plugins("PostgreSQL", _servers.ConnectionTo(Database, name.Port)));
+        using var seat = new SeatStatements(SqlPlugins.For("PostgreSQL", _servers.ConnectionTo(Database, name.Port)));
         seat.Run(Insert("a", first: 1));
         _servers.UntilReplicated();
 

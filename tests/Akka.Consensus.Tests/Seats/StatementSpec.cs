@@ -13,7 +13,7 @@ public abstract class StatementSpec : TestBed
 
     protected abstract string Connection { get; }
 
-    protected Config Application => PluginVoterSpec.Plugins(Provider, Connection);
+    protected Config Application => SqlPlugins.For(Provider, Connection);
 
     [Fact]
     public void An_update_that_finds_no_row_should_confirm_nothing()

@@ -92,22 +92,6 @@ public sealed class SwitchoverSpec : TestBed, IDisposable
         Assert.True(await next > token);
     }
 
-    [Theory]
-    [InlineData("plugin")]
-    [InlineData("postgresql")]
-    public async Task A_voter_with_a_store_in_the_database_should_leave_a_read_only_server(string store)
-    {
-        var connection = store == "postgresql" ? $", journal.connection-string = {Quoted(Connection)}" : "";
-        await using var voter = new SoleVoter(Folder, $"client.request-timeout = 5m, journal.store = {store}{connection}",
-            further: Configuration.ConfigurationFactory.ParseString(Silent).WithFallback(PluginVoterSpec.Plugins(Provider, Connection)));
-        voter.Restarts.AreExpected = store == "postgresql";
-        await voter.LockOnceAsync();
-
-        SwitchOver();
-
-        Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("key", "first").WaitAsync(Patience));
-    }
-
     public override async Task DisposeAsync()
     {
         await base.DisposeAsync();

@@ -5,7 +5,8 @@ namespace Akka.Consensus.Tests.Structure;
 /// refer only to those below it, which also rules out cycles.
 /// </summary>
 /// <param name="project">The project's root namespace.</param>
-/// <param name="folders">All folders, the lowest first. Folders in the same layer must not refer to each other.</param>
+/// <param name="folders">All folders, the lowest first. Folders in the same layer must not refer to each other.
+/// "A+B" counts as one folder.</param>
 /// <remarks>
 /// The root namespace is the folder named "". If it is not listed, it is the project's API, which has types of all layers. Each of these
 /// types counts as part of the highest folder that it refers to.
@@ -73,7 +74,9 @@ internal sealed class Layers(string project, params string[][] folders)
     }
 
     // A subfolder belongs to its parent, unless it is listed itself.
-    private string FolderOf(string path) => RankOf(path) == Lowest ? path.Split('.')[0] : path;
+    private string FolderOf(string path) => Listed(path) ?? Listed(path.Split('.')[0]) ?? path.Split('.')[0];
+
+    private string? Listed(string path) => folders.SelectMany(line => line).FirstOrDefault(folder => folder.Split('+').Contains(path));
 
     private int RankOf(string folder) => Array.FindIndex(folders, line => line.Contains(folder));
 }

@@ -15,8 +15,8 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
     // An executor, a serializer, a journal and a hosted service cannot be written without the types that Akka passes to them.
     private static readonly string[] Plugins =
     [
-        "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "SqlJournalTable", "PluginEvents", "PluginThread",
-        "JournalLog", "StopOrder", "SeatJournalTable",
+        "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "PluginEvents", "PluginThread", "JournalLog",
+        "StopOrder", "SeatJournalTable",
     ];
 
     [Fact]
@@ -48,7 +48,9 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Remoting"],
             ["Serialization"],
             ["Journal", "Clustering.Workarounds"],
-            ["Actors"],
+            ["Seats.Database"],
+            ["Migrations"],
+            ["Actors+Seats+Transactions.Runtime"],
             ["Client"],
             ["Locks"],
             ["Elections"],

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.TestKit;
 using Akka.Consensus.Tests.Transactions;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Xunit;
 
@@ -27,7 +28,7 @@ public sealed class OverloadReportSpec
         var gate = system.ActorOf(Props.Create<Gate>("busy"));
         using var cancellation = new CancellationTokenSource();
         var first = Begin("first").ExecuteAsync(Patience, cancellation.Token);
-        await UntilAsync(() => Akka.Consensus.Actors.ActiveTransactions.Get(system).List().Count > 0);
+        await UntilAsync(() => ActiveTransactions.Get(system).List().Count > 0);
         await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
 

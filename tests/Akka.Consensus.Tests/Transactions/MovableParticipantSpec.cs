@@ -5,6 +5,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;
@@ -73,13 +74,13 @@ public sealed class MovableParticipantSpec(Postgres.PostgresServer server) : Clu
         transaction.EnlistSingleton("fees", new Samples.Deposit(2));
         transaction.Enlist(gate, "wait");
         var committing = transaction.CommitAsync(Patience);
-        await UntilAsync(() => Akka.Consensus.Actors.ActiveTransactions.Get(first.System()).List().Count(t => t.State == "in doubt") == 2);
+        await UntilAsync(() => ActiveTransactions.Get(first.System()).List().Count(t => t.State == "in doubt") == 2);
 
         await first.StopAsync();
         gate.Tell(Vote.Yes);
 
         Assert.Equal(new Committed(), await committing);
-        await UntilAsync(() => Akka.Consensus.Actors.ActiveTransactions.Get(voter.System()).List().Count == 0);
+        await UntilAsync(() => ActiveTransactions.Get(voter.System()).List().Count == 0);
         Assert.Equal(1, await BalanceAsync(Find<Samples.Account>(second), Id));
         Assert.Equal(2, await Find<Runner>(second).Ask<long>("balance", Patience));
 

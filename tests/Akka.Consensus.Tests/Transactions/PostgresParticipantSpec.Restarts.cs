@@ -62,7 +62,7 @@ public sealed partial class PostgresParticipantSpec
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.Begin(new() { Protocol = protocol }, (participant, new Move("ada", 1)), (gate, new Move("", 0)))
             .CommitAsync(Patience);
-        await UntilAsync(() => Akka.Consensus.Actors.ActiveTransactions.Get(node.System).List()
+        await UntilAsync(() => ActiveTransactions.Get(node.System).List()
             .Any(t => t.State == "in doubt" && $"{t}".Contains($"/{bank.Name}", StringComparison.Ordinal)));
         await node.CrashAsync(participant);
         node.Execute($"DELETE FROM journal WHERE persistence_id = '{bank.Name}' AND sequence_number > {keptEvents}");

@@ -4,6 +4,7 @@ using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Xunit;
 
@@ -40,7 +41,7 @@ public sealed class WrongSetupSpec : ClusteredHosts
 
         Assert.All(await ReasonsAsync(wrong), reason => Assert.Contains("is not a participant", reason, StringComparison.Ordinal));
         Assert.All(await ReasonsAsync(slow), reason => Assert.StartsWith("no vote in time", reason, StringComparison.Ordinal));
-        await UntilAsync(() => Akka.Consensus.Actors.ActiveTransactions.Get(host.System()).List().Count == 0);
+        await UntilAsync(() => ActiveTransactions.Get(host.System()).List().Count == 0);
 
         IActorRef Remote(Props props) => ((ExtendedActorSystem)caller.System()).Provider
             .ResolveActorRef(FirstAddress + host.System().ActorOf(props).Path.ToStringWithoutAddress());
