@@ -71,7 +71,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
 
     /// <summary>The persistence ids of all roles of a node.</summary>
     public static List<string> PersistenceIds(string group) =>
-        [.. Enum.GetValues<Role>().Where(role => role is not (Role.Client or Role.Participant)).Select(role => PersistenceOf(group, role).Id)];
+        [.. Enum.GetValues<Role>().Except([Role.Client, Role.Participant]).Select(role => PersistenceOf(group, role).Id)];
 
     /// <remarks>The backlog bounds the stash. Without a capacity, Akka would merge the whole configuration to find one.</remarks>
     public static Props PropsOf(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router,

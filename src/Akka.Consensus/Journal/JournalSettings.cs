@@ -56,8 +56,11 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
             SnapshotPluginId = consensus.GetString("journal.snapshot-plugin-id", ""),
         };
         if (settings.Store is not (File or Sqlite or PostgreSql or Plugin))
-            throw new ConsensusConfigurationException(
-                $"akka.consensus.journal.store is '{settings.Store}', but must be {File}, or {Sqlite}, {PostgreSql} or {Plugin} for an import.");
+        {
+            throw new ConsensusConfigurationException($"akka.consensus.journal.store is '{settings.Store}', but must be {File}, "
+                + $"or {Sqlite}, {PostgreSql} or {Plugin} for an import.");
+        }
+
         if (settings is { InDatabase: true, Store: Sqlite or PostgreSql })
         {
             throw new ConsensusConfigurationException("akka.consensus.in-database keeps the journal in the application's plugins. "

@@ -55,12 +55,13 @@ public sealed class DeferredMessagesSpec : TestBed
             """));
         var restarts = new RestartWatch(system);
         var consensus = Consensus.Get(system);
-        var router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(system).Store.Hold);
+        var journal = JournalExtension.OpenDirectory(system, _ => { });
+        var router = new Router(consensus.Settings.NodeId, consensus.Peers, journal.Store.Hold);
         var told = new BlockingCollection<object>();
         router.Add(Role.Proposer, system.ActorOf(Props.Create(() => new Collector(told))));
         CountingJournal.Batches.Clear();
         var role = system.ActorOf(RoleActor.PropsOf(Role.Acceptor, _ => new RoleIncarnation(new SendingRole(), new RoleHooks()),
-            consensus, router, JournalExtension.Get(system).Own));
+            consensus, router, journal.Own));
 
         for (var i = 1; i <= 20; i++)
         {

@@ -35,7 +35,7 @@ public abstract class ImportSpec : TestBed
     {
         var before = Content();
 
-        Assert.Single(await ContinueAsync(Settings, Application), line => line.Contains("has copied its journal", StringComparison.Ordinal));
+        Assert.Contains("has copied its journal", Assert.Single(await ContinueAsync(Settings, Application)));
 
         Assert.Equal(before, Content());
         Assert.Contains("only names the source of an import", Assert.Single(await ContinueAsync(Settings, Application)));

@@ -42,7 +42,7 @@ public sealed class SqliteImportSpec : ImportSpec
     {
         RowFile.Create(Log, []);
 
-        Assert.Contains("two journals", Assert.Throws<JournalException>(() => ReleasedVoter.Start(Folder)).Message, StringComparison.Ordinal);
+        Assert.Contains("two journals", Assert.Throws<JournalException>(() => ReleasedVoter.Start(Folder)).Message);
     }
 
     protected override object? Execute(string sql) => SqliteStatement.Execute($"Data Source={Database};Pooling=false", sql);

@@ -55,7 +55,8 @@ public sealed class FounderSpec : SeatBed
     public async Task No_group_should_begin_beside_one_with_the_store_plugin()
     {
         await ReleasedVoter.PluginOnSqlite.ExtractAsync(Path.Combine(Folder, "former"));
-        File.Move(Path.Combine(Folder, "former", "application.db"), new SqliteConnectionStringBuilder(Connection).DataSource, overwrite: true);
+        File.Move(Path.Combine(Folder, "former", "application.db"), new SqliteConnectionStringBuilder(Connection).DataSource,
+            overwrite: true);
 
         var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync());
 

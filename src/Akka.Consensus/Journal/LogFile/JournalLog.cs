@@ -45,8 +45,9 @@ internal sealed class JournalLog : IJournalTable, IDisposable
             import?.Invoke(mark);
             if (!Path.Exists(path) && mark.Found.Count > 0)
             {
-                throw JournalFailures.Damaged(path, $"it is missing, but '{mark.Path}' records that it had rows (if they are in PostgreSQL, "
-                    + "start this node with its former akka.consensus.journal.store and connection-string, and ignore what follows)");
+                throw JournalFailures.Damaged(path, $"it is missing, but '{mark.Path}' records that it had rows (if they are in "
+                    + "PostgreSQL, start this node with its former akka.consensus.journal.store and connection-string, and ignore what "
+                    + "follows)");
             }
 
             if (!Path.Exists(path))

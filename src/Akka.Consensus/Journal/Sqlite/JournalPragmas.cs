@@ -4,9 +4,8 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Consensus.Journal.Sqlite;
 
 /// <summary>
-/// The SQLite settings that a connection needs before a vote is written. A commit must be on disk when it returns. In WAL mode this
-/// requires <c>synchronous=FULL</c>: one sync of the log file per commit. With <c>NORMAL</c> a power failure could undo votes that other
-/// nodes have counted.
+/// The SQLite settings of the snapshots. A commit must be on disk when it returns, which in WAL mode requires <c>synchronous=FULL</c>.
+/// With <c>NORMAL</c> a power failure could undo a snapshot for which the log was trimmed.
 /// </summary>
 internal static class JournalPragmas
 {

@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Seats.Database;
 
-/// <summary>How large a payload may be. Payloads are plain bytes, which every process that shares the tables can read. Thread-safe.</summary>
+/// <summary>The size limit of payloads. They are plain bytes, which every process that shares the tables can read. Thread-safe.</summary>
 internal sealed class PluginFormat
 {
     // Null if a column holds a whole piece.

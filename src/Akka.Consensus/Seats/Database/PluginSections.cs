@@ -35,9 +35,9 @@ internal sealed record PluginSections(string JournalId, string SnapshotsId)
             if (id.Length > 0 && config.GetString($"{id}.class", "").Split(',')[0].Trim() == type)
                 return config.GetConfig(id);
             throw new ConsensusConfigurationException(
-                $"akka.consensus.{(settings.InDatabase ? "in-database" : "journal.store = plugin")} needs the journal and the snapshot store "
-                + $"of Akka.Persistence.Sql, but {(id.Length > 0 ? $"'{id}' is not a {type}" : "one of them is not configured")}. Call "
-                + $"WithSqlPersistence, or name the plugin in akka.consensus.journal.{key}.");
+                $"akka.consensus.{(settings.InDatabase ? "in-database" : "journal.store = plugin")} needs the journal and the snapshot "
+                + $"store of Akka.Persistence.Sql, but {(id.Length > 0 ? $"'{id}' is not a {type}" : "one of them is not configured")}. "
+                + $"Call WithSqlPersistence, or name the plugin in akka.consensus.journal.{key}.");
         }
     }
 

@@ -22,7 +22,9 @@ internal sealed class PluginSnapshots(PluginThread thread, string prefix)
 
     /// <summary>A piece of a large snapshot; null if it is missing.</summary>
     public byte[]? Piece(string persistenceId, long number) =>
-        Latest(PieceRange.IdOf(persistenceId), number) is { } found && found.Metadata.SequenceNr == number ? found.Snapshot as byte[] : null;
+        Latest(PieceRange.IdOf(persistenceId), number) is { } found && found.Metadata.SequenceNr == number
+            ? found.Snapshot as byte[]
+            : null;
 
     public void Write(string persistenceId, long number, object payload)
     {
