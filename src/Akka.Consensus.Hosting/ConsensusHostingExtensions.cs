@@ -26,7 +26,7 @@ public static class ConsensusHostingExtensions
     /// </remarks>
     public static IServiceCollection AddReplicatedLocks(this IServiceCollection services)
     {
-        services.AddHostedService<SeatLifetime>();
+        SeatLifetime.AddTo(services);
         services.TryAddSingleton(provider => ReplicatedLocks.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ConsensusRegister.Get(SystemOf(provider)));
         services.TryAddSingleton(provider => ReplicatedStateMachines.Get(SystemOf(provider)));

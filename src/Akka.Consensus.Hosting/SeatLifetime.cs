@@ -1,4 +1,6 @@
 using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Hosting;
@@ -7,8 +9,7 @@ namespace Akka.Consensus.Hosting;
 /// Ties a seat to its host until its node has started. A host that is stopping does not wait for its database, and one that is disposed of
 /// releases its seat, because the process may start another host.
 /// </summary>
-/// <remarks>It is a hosted service only so that the host creates it, and so disposes of it.</remarks>
-internal sealed class SeatLifetime : IHostedService, IDisposable
+internal sealed class SeatLifetime : IDisposable
 {
     private readonly HostSeat? _seat;
 
@@ -18,9 +19,17 @@ internal sealed class SeatLifetime : IHostedService, IDisposable
         _seat?.Host = host;
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>
+    /// A host disposes only of what it has created, and creates no hosted service if its options are invalid. So the validation of the
+    /// options creates this object.
+    /// </summary>
+    public static void AddTo(IServiceCollection services)
+    {
+        services.TryAddSingleton<SeatLifetime>();
+        services.AddOptions<NoOptions>().Validate<SeatLifetime>((_, _) => true).ValidateOnStart();
+    }
 
     public void Dispose() => _seat?.Withdraw();
+
+    private sealed class NoOptions;
 }

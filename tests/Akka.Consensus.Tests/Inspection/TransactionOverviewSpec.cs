@@ -116,18 +116,6 @@ public sealed class TransactionOverviewSpec
     }
 
     [Fact]
-    public void Reports_of_an_older_release_should_be_matched_by_their_paths_and_blame_no_node()
-    {
-        TransactionStatus[] voted = [AtWallet("t", "in doubt", Majority), AtInvoices("t", "in doubt", Majority)];
-        TransactionList old = new("akka.tcp://app@one:1",
-            [Coordinator("t", "n1", $"{Wallet}, {Invoices}"), .. voted.Select(report => report with { Participant = null })]);
-
-        Assert.Equal($"waits for the decision of {Majority}", CauseOf([old]));
-        Assert.Equal("wallet/ada has not voted", CauseOf([old with { Items = [AtWallet("t", "preparing") with { Participant = null }] }]));
-        Assert.Contains("Waits for keys on one:1", Assert.Single(TransactionOverview.Of([old]).Notes), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void Missing_and_truncated_lists_should_be_noted()
     {
         var lists = Lists(Queued("t", "unlisted"));

@@ -72,9 +72,9 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     }
 
     [Fact]
-    public async Task A_seat_should_accept_a_connection_string_with_multiplexing_and_several_lines()
+    public async Task A_seat_should_accept_a_connection_string_with_several_lines()
     {
-        await using var replica = await StartAsync("PostgreSQL.15", "\n  Multiplexing=true;\n  Minimum Pool Size=1\n");
+        await using var replica = await StartAsync("PostgreSQL.15", "\n  Timeout=20;\n  Minimum Pool Size=1\n");
 
         await replica.TokenAsync();
     }

@@ -35,8 +35,9 @@ public sealed class SecretsFromFilesSpec
             .CreateSelfSigned(DateTimeOffset.Now.AddDays(-1), DateTimeOffset.Now.AddDays(1));
         var file = Path.GetTempFileName();
         File.WriteAllBytes(file, made.Export(X509ContentType.Pkcs12, "secret"));
+        var settings = $"akka.consensus.tls {{ certificate = {Quoted(file)}, authority = unread, password = {Quoted("secret\n")} }}";
 
-        using var read = CertificateFiles.ReadOwn(new TlsSettings(file, "", "secret\n", "", ChecksName: false, []) { NameOf = n => n });
+        using var read = CertificateFiles.ReadOwn(TlsSettings.Create(settings)!);
 
         File.Delete(file);
         Assert.Equal(made.Thumbprint, read.Thumbprint);

@@ -358,7 +358,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     {
         if (_logLimit.TryPass("exhausted pool", PersistenceId))
             _log.Warning("{0} is waiting for the application's pool, and cannot open an extra connection. Its commits may be delayed. "
-                + "Leave a connection free on the server, and pass an NpgsqlDataSource of Npgsql 8 to 10. {1}", PersistenceId, cause);
+                + "Leave a connection free on the server, and pass an NpgsqlDataSource of Npgsql 8 to 11. {1}", PersistenceId, cause);
     }
 
     private void ReportMissing(string transaction)
