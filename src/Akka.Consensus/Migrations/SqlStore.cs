@@ -33,7 +33,8 @@ internal abstract class SqlStore(string name, DbConnection connection) : IFormer
     protected abstract bool Exists(string table);
 
     /// <summary>The first value of the first row; null if there is none.</summary>
-    protected object? Value(string sql, params object[] values) => Query(sql, values) is [[not DBNull and var value, ..], ..] ? value : null;
+    protected object? Value(string sql, params object[] values) =>
+        Query(sql, values) is [[not DBNull and var value, ..], ..] ? value : null;
 
     private List<object[]> Query(string sql, params object[] values)
     {

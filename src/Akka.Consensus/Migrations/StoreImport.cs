@@ -29,7 +29,8 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
 
     private string CopyPath => Path.Combine(_directory, "journal.imported");
 
-    private SerializerWithStringManifest Serializer => (SerializerWithStringManifest)system.Serialization.FindSerializerForType(typeof(IEvent));
+    private SerializerWithStringManifest Serializer =>
+        (SerializerWithStringManifest)system.Serialization.FindSerializerForType(typeof(IEvent));
 
     /// <summary>Whether the node began beside the rows of a group. It must not bootstrap another, which would lack their data.</summary>
     public static bool FoundGroup(JournalSettings settings) => settings.Store != JournalSettings.File && File.Exists(GroupMark(settings));
@@ -56,7 +57,8 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
         if (settings.Store != JournalSettings.File)
         {
             system.ConsensusLog().Warning("akka.consensus.journal.store = {0} only names the source of an import. This node keeps its "
-                + "journal in '{1}', which must be on a durable disk. Remove the setting once all voters have started.", settings.Store, LogPath);
+                + "journal in '{1}', which must be on a durable disk. Remove the setting once all voters have started.",
+                settings.Store, LogPath);
         }
     }
 
@@ -81,11 +83,13 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
             or UnauthorizedAccessException or InvalidCastException)
         {
             throw new JournalException($"The journal '{source.Name}' cannot be imported into '{_directory}' "
-                + $"({failure.Message.TrimEnd('.').ReplaceLineEndings(" ")}). Check that store and the disk, and start this node again.", failure);
+                + $"({failure.Message.TrimEnd('.').ReplaceLineEndings(" ")}). Check that store and the disk, and start this node again.",
+                failure);
         }
 
         system.ConsensusLog().Warning("This node has copied its journal from '{0}' to '{1}', and no longer uses the former store. Keep the "
-            + "data directory on a durable disk. To go back to the previous version, set akka.consensus.journal.store = file.", source.Name, LogPath);
+            + "data directory on a durable disk. To go back to the previous version, set akka.consensus.journal.store = file, and "
+            + "remove the former store's other settings.", source.Name, LogPath);
         return true;
     }
 
@@ -157,7 +161,8 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
         }
         catch (Exception damage) when (damage is not OutOfMemoryException)
         {
-            system.ConsensusLog().Warning("The snapshot is damaged ({0}). This node will fetch a replacement from another node.", damage.Message);
+            system.ConsensusLog().Warning("The snapshot is damaged ({0}). This node will fetch a replacement from another node.",
+                damage.Message);
             return null;
         }
     }
