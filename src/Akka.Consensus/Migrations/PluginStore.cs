@@ -14,6 +14,7 @@ namespace Akka.Consensus.Migrations;
 internal sealed class PluginStore : IFormerStore
 {
     private const string OwnerFile = "journal.owner";
+    private const string RetiredFile = "journal.former.owner";
     private const int PageSize = 256;
 
     private readonly JournalSettings _settings;
@@ -41,6 +42,8 @@ internal sealed class PluginStore : IFormerStore
     private string OwnerPath => Path.Combine(_settings.DataDirectory, OwnerFile);
 
     public static bool HasOwnerFile(string directory) => File.Exists(Path.Combine(directory, OwnerFile));
+
+    public static bool IsRetiredIn(string directory) => File.Exists(Path.Combine(directory, RetiredFile));
 
     public FormerContent Claim(bool hadRows)
     {
@@ -84,7 +87,7 @@ internal sealed class PluginStore : IFormerStore
         }
     }
 
-    public void Retire() => DiskSync.Move(OwnerPath, Path.Combine(_settings.DataDirectory, "journal.former.owner"));
+    public void Retire() => DiskSync.Move(OwnerPath, Path.Combine(_settings.DataDirectory, RetiredFile));
 
     public void Dispose()
     {

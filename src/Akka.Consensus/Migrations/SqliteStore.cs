@@ -10,10 +10,22 @@ internal sealed class SqliteStore(string directory) : SqlStore(Path.Combine(dire
 {
     public const string FileName = "journal.db";
 
+    private const string RetiredName = "journal.former.db";
+
     // The database comes first, because it must never be found without the end of its journal.
     private static readonly string[] Suffixes = ["", "-wal", "-shm"];
 
     public static bool ExistsIn(string directory) => Path.Exists(Path.Combine(directory, FileName));
+
+    public static bool IsRetiredIn(string directory) => File.Exists(Path.Combine(directory, RetiredName));
+
+    /// <summary>Renames those files that still have their names. A former release takes even a lone log for a second journal.</summary>
+    public static void MoveAside(string directory)
+    {
+        var (database, retired) = (Path.Combine(directory, FileName), Path.Combine(directory, RetiredName));
+        foreach (var suffix in Suffixes.Where(suffix => File.Exists(database + suffix)))
+            DiskSync.Move(database + suffix, retired + suffix);
+    }
 
     public override FormerContent Claim(bool hadRows)
     {
@@ -30,8 +42,7 @@ internal sealed class SqliteStore(string directory) : SqlStore(Path.Combine(dire
     public override void Retire()
     {
         Connection.Close();
-        foreach (var suffix in Suffixes.Where(suffix => File.Exists(Name + suffix)))
-            DiskSync.Move(Name + suffix, Path.Combine(directory, $"journal.former.db{suffix}"));
+        MoveAside(directory);
     }
 
     protected override bool Exists(string table) => Value("SELECT name FROM sqlite_master WHERE name = @p0", table) is not null;

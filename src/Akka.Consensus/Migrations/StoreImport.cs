@@ -27,13 +27,19 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
 
     private string LogPath => Path.Combine(_directory, JournalLog.FileName);
 
-    private string CopyPath => Path.Combine(_directory, "journal.imported");
+    private string CopyPath => CopyIn(_directory);
+
+    /// <summary>Whether only the last rename is missing. A copy alone proves nothing: a former release may have voted since.</summary>
+    private bool HasFinalCopy => File.Exists(CopyPath) && (SqliteStore.IsRetiredIn(_directory) || PluginStore.IsRetiredIn(_directory));
 
     private SerializerWithStringManifest Serializer =>
         (SerializerWithStringManifest)system.Serialization.FindSerializerForType(typeof(IEvent));
 
     /// <summary>Whether the node began beside the rows of a group. It must not bootstrap another, which would lack their data.</summary>
     public static bool FoundGroup(JournalSettings settings) => settings.Store != JournalSettings.File && File.Exists(GroupMark(settings));
+
+    /// <summary>The complete copy, before it becomes the log file.</summary>
+    public static string CopyIn(string directory) => Path.Combine(directory, "journal.imported");
 
     /// <summary>Call it under the directory's lock, before the log file is opened.</summary>
     /// <exception cref="JournalException">The former store cannot be read, is damaged, or is not this voter's.</exception>
@@ -53,7 +59,7 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
         }
 
         if (!hasLog && File.Exists(CopyPath))
-            DiskSync.Move(CopyPath, LogPath);
+            Resume();
         if (settings.Store != JournalSettings.File)
         {
             system.ConsensusLog().Warning("akka.consensus.journal.store = {0} only names the source of an import. This node keeps its "
@@ -105,17 +111,29 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
                 + "akka.consensus.journal.store = plugin, and with that plugin's settings.");
         }
 
-        // A complete copy without the owner's file shows that the plugin's rows are retired.
         return settings.Store switch
         {
             JournalSettings.PostgreSql => new PostgresStore(settings),
-            JournalSettings.Plugin when !File.Exists(CopyPath) => new PluginStore(system, settings, roles),
+            JournalSettings.Plugin when !HasFinalCopy => new PluginStore(system, settings, roles),
             _ => null,
         };
     }
 
     // Its name makes it a file of the node's present id.
     private static string GroupMark(JournalSettings settings) => Path.Combine(settings.DataDirectory, "journal.former-group");
+
+    /// <summary>Completes an import that was interrupted after the copy, when no source is left to copy from.</summary>
+    private void Resume()
+    {
+        if (!HasFinalCopy)
+        {
+            throw new JournalException($"An import into '{_directory}' was interrupted, and its copy may be outdated. Start this node "
+                + "with its former akka.consensus.journal.store and connection-string. Keep them until the import is complete.");
+        }
+
+        SqliteStore.MoveAside(_directory);
+        DiskSync.Move(CopyPath, LogPath);
+    }
 
     /// <summary>Makes the checks of a replay, so that no other voter's journal, and no damaged one, is retired.</summary>
     private IEnumerable<LogRecord> ReadRows(IFormerStore source, string role, long last, RowStamp marked)
