@@ -1,5 +1,6 @@
 using Akka.Consensus.Files;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.Sqlite;
 using Microsoft.Data.Sqlite;
 
 namespace Akka.Consensus.Migrations;
@@ -35,7 +36,17 @@ internal sealed class SqliteStore(string directory) : SqlStore(Path.Combine(dire
         // SQLite would take it for a new database, and delete the log.
         if (new FileInfo(Name).Length == 0 && new FileInfo($"{Name}-wal") is { Exists: true, Length: > 0 })
             throw JournalFailures.Damaged(Name, "it is empty, but its write-ahead log is not");
-        Connection.Open();
+        try
+        {
+            Connection.Open();
+            if (Value("PRAGMA integrity_check(1)") is var found and not "ok")
+                throw JournalFailures.Damaged(Name, $"integrity_check says {found}".ReplaceLineEndings(" "));
+        }
+        catch (SqliteException failure)
+        {
+            throw SqliteFailures.Explain(Name, failure);
+        }
+
         return new FormerContent(HasJournal: true, HasGroup: false);
     }
 

@@ -88,8 +88,11 @@ internal sealed class StoreImport(ExtendedActorSystem system, JournalSettings se
         catch (Exception failure) when (failure is DbException or IOException or SocketException or TimeoutException
             or UnauthorizedAccessException or InvalidCastException)
         {
+            // A new node, or one that has lost its directory, may still have the setting long after the database is gone.
+            var isNewNode = mark.Found.Count == 0 && !SqliteStore.ExistsIn(_directory) && !PluginStore.HasOwnerFile(_directory);
             throw new JournalException($"The journal '{source.Name}' cannot be imported into '{_directory}' "
-                + $"({failure.Message.TrimEnd('.').ReplaceLineEndings(" ")}). Check that store and the disk, and start this node again.",
+                + $"({failure.Message.TrimEnd('.').ReplaceLineEndings(" ")}). Check that store and the disk, and start this node again."
+                + (isNewNode ? " If the group no longer uses that store, remove akka.consensus.journal.store and its settings." : ""),
                 failure);
         }
 
