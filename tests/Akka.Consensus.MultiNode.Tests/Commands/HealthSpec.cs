@@ -34,7 +34,7 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
         AssertUnhealthy(gone, cluster.ContactOf("node-2"), "No voter");
         Assert.True(left.ExitCode == 0, left.ToString());
         Assert.Equal(75, all.ExitCode);
-        var found = JsonDocument.Parse(all.Output).RootElement;
+        var found = JsonElement.Parse(all.Output);
         Assert.False(found.GetProperty("healthy").GetBoolean());
         Assert.Equal(0, found.GetProperty("toleratedFailures").GetInt32());
         var nodes = found.GetProperty("nodes").EnumerateArray().ToList();

@@ -37,7 +37,7 @@ public sealed class MapCommandsSpec
 
         using var watch = cluster.Start("map", "watch", "settings", "shop/", "--prefix", "--after", "1", "--json");
         async Task<JsonElement> NextAsync() =>
-            JsonDocument.Parse((await watch.StandardOutput.ReadLineAsync().WaitAsync(Patience))!).RootElement;
+            JsonElement.Parse((await watch.StandardOutput.ReadLineAsync().WaitAsync(Patience))!);
         Assert.Equal("shop/b", (await NextAsync()).GetProperty("written")[0].GetProperty("key").GetString());
         Assert.Equal("shop/a", (await NextAsync()).GetProperty("removed")[0].GetString());
         Tool.Signal(watch.Id, "TERM");

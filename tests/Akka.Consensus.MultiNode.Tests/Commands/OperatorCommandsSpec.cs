@@ -168,7 +168,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         var taken = await _cluster.RunAsync("release", "shared", "--force", "--json");
 
         Assert.Equal(73, all.ExitCode);
-        Assert.Equal(tokens.Order(), JsonDocument.Parse(taken.Output).RootElement.GetProperty("taken").EnumerateArray()
+        Assert.Equal(tokens.Order(), JsonElement.Parse(taken.Output).GetProperty("taken").EnumerateArray()
             .Select(t => t.GetProperty("token").GetString()).Order());
         Assert.Equal((74, 74), ((await Tool.EndAsync(one)).ExitCode, (await Tool.EndAsync(two)).ExitCode));
     }
@@ -221,7 +221,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
 
         var locked = await _cluster.RunAsync("lock", "followed", "--", "sh", "-c", "echo $AKKA_CONSENSUS_TOKEN");
-        var told = JsonDocument.Parse((await tail.StandardOutput.ReadLineAsync().WaitAsync(Patience))!).RootElement;
+        var told = JsonElement.Parse((await tail.StandardOutput.ReadLineAsync().WaitAsync(Patience))!);
         Tool.Signal(tail.Id, "INT");
         var ended = await Tool.EndAsync(tail);
 
@@ -234,7 +234,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     private static JsonElement Parsed(Ended ended)
     {
         Assert.True(ended.ExitCode == 0, ended.ToString());
-        return JsonDocument.Parse(ended.Output).RootElement;
+        return JsonElement.Parse(ended.Output);
     }
 
     private static string ClientOf(Process process) => string.Create(CultureInfo.InvariantCulture, $"/{process.Id}#");
@@ -242,7 +242,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     private static List<JsonElement> Events(Ended ended)
     {
         Assert.True(ended.ExitCode == 0, ended.ToString());
-        var root = JsonDocument.Parse(ended.Output).RootElement;
+        var root = JsonElement.Parse(ended.Output);
         var events = root.GetProperty("events").EnumerateArray().ToList();
         Assert.Equal(events.Count, root.GetProperty("count").GetInt32());
         return events;

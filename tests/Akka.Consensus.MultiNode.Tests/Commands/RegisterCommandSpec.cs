@@ -18,7 +18,7 @@ public sealed class RegisterCommandSpec(HealedCluster healed) : HealedSpec(heale
         // Kill the leader: a register does not wait for the next one.
         await cluster.KillAsync(await cluster.LeaderAsync());
         var answer = await cluster.RunAsync("decide", "second", "yes", "--json");
-        Assert.Equal("yes", JsonDocument.Parse(answer.Output).RootElement.GetProperty("value").GetString());
+        Assert.Equal("yes", JsonElement.Parse(answer.Output).GetProperty("value").GetString());
 
         await cluster.KillAllAsync();
         await cluster.HealAsync();

@@ -78,7 +78,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
         var (health, list) = (await RunAsync("health --json"), await RunAsync("state-machines --json"));
 
         AssertSays(health, 0, "state machine 'orders' uses");
-        Assert.Single(JsonDocument.Parse(health.Output).RootElement.GetProperty("nodes")[0].GetProperty("warnings").EnumerateArray());
+        Assert.Single(JsonElement.Parse(health.Output).GetProperty("nodes")[0].GetProperty("warnings").EnumerateArray());
         AssertSays(list, 0, """{"name":"orders","node":"node-1","condition":"running","problem":null,"bytes":110000000,""");
     }
 

@@ -60,7 +60,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
     {
         await _cluster.RunAsync("decide", Hostile + "json", Hostile);
 
-        var decided = JsonDocument.Parse((await _cluster.RunAsync("decide", Hostile + "json", "--json")).Output).RootElement;
+        var decided = JsonElement.Parse((await _cluster.RunAsync("decide", Hostile + "json", "--json")).Output);
 
         Assert.Equal((Hostile + "json", Hostile), (decided.GetProperty("name").GetString(), decided.GetProperty("value").GetString()));
     }

@@ -54,7 +54,7 @@ public sealed class FilesSpec : IDisposable
             .Select(n => NodeSettings.Load(n.Id, [], n.Folder, Config.Empty).Config.GetString("akka.consensus.group-key")).Distinct();
     }
 
-    [Fact(DisplayName = "A file with an application's plugin settings should need no class, which the application gets from code")]
+    [Fact(DisplayName = "The plugin settings for an import should need no class, which the application gets from code")]
     public void A_plugin_should_get_its_defaults()
     {
         var file = Path.Combine(_folder, "plugin.conf");
@@ -171,7 +171,6 @@ public sealed class FilesSpec : IDisposable
     [InlineData("journal.mark")]
     [InlineData("journal.dat")]
     [InlineData("journal.db")]
-    [InlineData("journal.db-wal")]
     [InlineData("snapshots.db")]
     public async Task A_link_should_not_be_followed(string name)
     {
@@ -180,6 +179,17 @@ public sealed class FilesSpec : IDisposable
         var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", data, "--config", ConfigWithFreePort()]);
 
         AssertRefused(refused, name, target);
+    }
+
+    [Fact]
+    public async Task An_import_should_not_follow_a_link_in_the_place_of_the_write_ahead_log()
+    {
+        var (data, target) = LinkTo("journal.db-wal");
+        await File.WriteAllBytesAsync(Path.Combine(data, "journal.db"), []);
+
+        var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", data, "--config", ConfigWithFreePort()]);
+
+        AssertRefused(refused, "journal.db-wal", target);
     }
 
     [Fact(DisplayName = "up should not follow a symbolic link in place of a node's log")]

@@ -62,6 +62,6 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
     private static JsonElement Result(Ended ended)
     {
         Assert.True(ended.ExitCode == 0, ended.ToString());
-        return JsonDocument.Parse(ended.Output).RootElement;
+        return JsonElement.Parse(ended.Output);
     }
 }

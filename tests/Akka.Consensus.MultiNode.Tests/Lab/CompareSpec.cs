@@ -22,7 +22,7 @@ public sealed class CompareSpec
             var ended = await Tool.RunLongAsync(["compare", "--seconds", Seconds, "--json", "--report", page]);
 
             Assert.True(ended.ExitCode == 0, ended.ToString());
-            var result = JsonDocument.Parse(ended.Output).RootElement;
+            var result = JsonElement.Parse(ended.Output);
             Assert.True(result.GetProperty("complete").GetBoolean());
             var cells = result.GetProperty("cells").EnumerateArray().ToList();
             Assert.Equal(30, cells.Count);
@@ -43,11 +43,11 @@ public sealed class CompareSpec
             ["compare", "--seconds", Seconds, "--json", "--delay", "100ms", "--strategies", "master-slave,paxos"]);
 
         Assert.True(ended.ExitCode == 0, ended.ToString());
-        Assert.Equal(100, JsonDocument.Parse(ended.Output).RootElement.GetProperty("delayMs").GetDouble());
+        Assert.Equal(100, JsonElement.Parse(ended.Output).GetProperty("delayMs").GetDouble());
         Assert.Equal((Verdicts.High, Verdicts.None), (OfPaxos(ended, "latency"), OfPaxos(ended, "data loss")));
     }
 
     private static string? OfPaxos(Ended ended, string property) =>
-        JsonDocument.Parse(ended.Output).RootElement.GetProperty("cells").Deserialize<CellJson[]>(JsonSerializerOptions.Web)!
+        JsonElement.Parse(ended.Output).GetProperty("cells").Deserialize<CellJson[]>(JsonSerializerOptions.Web)!
             .Single(c => c.Strategy == "paxos" && c.Property == property).Measured;
 }

@@ -16,7 +16,7 @@ public sealed partial class DemoSpec
     {
         var ended = await Tool.RunLongAsync(["demo", "--json"]);
 
-        var result = JsonDocument.Parse(ended.Output).RootElement;
+        var result = JsonElement.Parse(ended.Output);
         var figures = result.GetProperty("figures").EnumerateArray().ToDictionary(f => f.GetProperty("name").GetString()!,
             f => (Value: f.GetProperty("value").GetInt64(), Right: f.GetProperty("right").GetBoolean()));
         Assert.True(ended.ExitCode == 0 && result.GetProperty("right").GetBoolean(), $"{ended}");

@@ -27,6 +27,6 @@ public sealed class TransferSpec(PostgresServer server) : IClassFixture<Postgres
         var ended = await Tool.RunLongAsync(["demo", "transfer", "--transfers", "100", "--kills", "1", "--json", .. options]);
 
         Assert.True(ended.ExitCode == 0, ended.ToString());
-        Assert.True(JsonDocument.Parse(ended.Output).RootElement.GetProperty("right").GetBoolean());
+        Assert.True(JsonElement.Parse(ended.Output).GetProperty("right").GetBoolean());
     }
 }

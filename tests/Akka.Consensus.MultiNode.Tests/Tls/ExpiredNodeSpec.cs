@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 
@@ -21,7 +22,9 @@ public sealed class ExpiredNodeSpec : IDisposable
     public async Task A_node_should_not_be_ready_from_the_expiry_of_its_certificate_until_the_renewal()
     {
         Install(TimeSpan.FromHours(1));
-        var node = StartNode();
+        await using var services = new ServiceCollection().AddLogging().AddAkka("consensus", Configure).BuildServiceProvider();
+        var node = services.GetRequiredService<ActorSystem>();
+        Cluster.Cluster.Get(node).Join(Cluster.Cluster.Get(node).SelfAddress);
         try
         {
             var at = new IPEndPoint(IPAddress.Loopback, FreePorts.Take(1));
@@ -33,9 +36,10 @@ public sealed class ExpiredNodeSpec : IDisposable
 
             // A node does not take a certificate that has already expired.
             Install(TimeSpan.FromSeconds(15));
-            await UntilAsync(async () => (await CheckAsync(node)).Description!.Contains("'CN=node-1' expired", StringComparison.Ordinal));
+            await UntilAsync(async () =>
+                (await CheckAsync(services)).Description!.Contains("'CN=node-1' expired", StringComparison.Ordinal));
 
-            Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync(node)).Status);
+            Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync(services)).Status);
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await probe.GetAsync(ready)).StatusCode);
             Assert.Equal(HttpStatusCode.OK, (await probe.GetAsync(new Uri(ready, "healthz"))).StatusCode);
             Install(TimeSpan.FromHours(1));
@@ -53,23 +57,21 @@ public sealed class ExpiredNodeSpec : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static Task<HealthCheckResult> CheckAsync(ActorSystem node) =>
-        new QuorumHealthCheck(Patience).CheckHealthAsync(new AkkaHealthCheckContext(node)
-        {
-            Registration = new HealthCheckRegistration(QuorumHealthCheck.Name, _ => null!, HealthStatus.Unhealthy, tags: null),
-        });
+    private static async Task<HealthReportEntry> CheckAsync(IServiceProvider services)
+    {
+        var report = await services.GetRequiredService<HealthCheckService>().CheckHealthAsync(c => c.Name == "akka.consensus.quorum");
+        return report.Entries.Values.Single();
+    }
 
-    private ActorSystem StartNode()
+    private void Configure(AkkaConfigurationBuilder akka)
     {
         File.WriteAllText(Path.Combine(_folder, "ca.pem"), _authority.Certificate.ExportCertificatePem());
-        var node = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
+        akka.WithConsensusHealthChecks(Patience).AddHocon(ConfigurationFactory.ParseString($$"""
             akka { loglevel = ERROR, actor.provider = cluster, cluster.roles = [consensus, "consensus-node.node-1"] }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             akka.consensus { node-id = node-1, members = [node-1], data-dir = {{Quoted(_folder)}} }
             akka.consensus.tls { certificate = {{Quoted($"{_folder}/own.pfx")}}, authority = {{Quoted($"{_folder}/ca.pem")}} }
-            """).WithFallback(Consensus.ThreadsConfig()).WithFallback(Consensus.DefaultConfig()));
-        Cluster.Cluster.Get(node).Join(Cluster.Cluster.Get(node).SelfAddress);
-        return node;
+            """).WithFallback(Consensus.ThreadsConfig()).WithFallback(Consensus.DefaultConfig()), HoconAddMode.Prepend);
     }
 
     private void Install(TimeSpan validity)

@@ -1,5 +1,4 @@
 // Packages: Microsoft.AspNetCore.Mvc.Testing, xunit
-using System.Net.Http.Json;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Xunit;
