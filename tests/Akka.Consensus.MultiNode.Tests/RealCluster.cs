@@ -84,7 +84,7 @@ public sealed class RealCluster : IAsyncDisposable
             // Only `node` takes a second file.
             var own = Path.Combine(cluster.FolderOf(node), NodeSettings.ConfigFileName);
             if (settings is not null && command == "node")
-                PrivateAccess.Write(cluster.FurtherSettings(node), settings(node, port));
+                cluster.Configure(node, settings(node, port));
             else if (settings is not null)
                 await File.AppendAllTextAsync(own, $"\n{settings(node, port)}");
             cluster.Restart(node);
@@ -243,6 +243,9 @@ public sealed class RealCluster : IAsyncDisposable
         return process;
     }
 
+    /// <summary>Replaces a node's extra HOCON, from its next start on.</summary>
+    public void Configure(string node, string settings) => PrivateAccess.Write(FurtherSettings(node), settings);
+
     /// <summary>Assigns the next id and port to a node that is not started yet.</summary>
     public string NewNode() => (Nodes = [.. Nodes, $"node-{Nodes.Count + 1}"])[^1];
 
@@ -297,7 +300,7 @@ public sealed class RealCluster : IAsyncDisposable
         await UntilWholeAsync();
     }
 
-    /// <summary>Waits until all nodes are healthy and are cluster members. This works with nodes of version 1 too.</summary>
+    /// <summary>Waits until all nodes are healthy and are cluster members.</summary>
     public async Task UntilWholeAsync()
     {
         await UntilAllVoteAsync();

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Cli.Lab.Demo.Transfer;
 using Akka.Consensus.Core.Members;
@@ -9,24 +8,16 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Upgrades from releases, which these tests build. They need a clone with its history.</summary>
+/// <summary>Upgrades of groups whose voters keep their journals on disks.</summary>
 [Collection(Alone.Name)]
 [Trait("Tier", "long")]
 public sealed class UpgradeSpec
 {
-    // Small intervals, so that snapshots and checkpoints are written and exchanged between the versions.
-    private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
-
-    private const string Release = "f066defc";
-
-    // Its nodes cannot run beside this version, but their data of format 2 opens.
-    private const string EarlierRelease = "94e72c09";
-
     [Fact]
     public async Task A_group_should_go_from_the_last_release_to_this_version_without_losing_a_lock()
     {
-        var release = await BuildAsync(Release);
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: release);
+        var release = await Releases.BuildCliAsync();
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Upgrading.Settings, program: release);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
 
@@ -35,7 +26,7 @@ public sealed class UpgradeSpec
             [("node-1", Tool.Executable), ("node-2", Tool.Executable), ("node-1", release), ("node-3", Tool.Executable)];
         foreach (var (node, program) in steps)
         {
-            await RestartAsync(cluster, load, node, program);
+            await cluster.RollAsync(load, node, program);
             Assert.True(File.Exists(Path.Combine(cluster.FolderOf(node), "journal.dat")));
             await RunReleasedAsync(cluster, release, "health");
             await cluster.DoAsync($"leader transfer {node}");
@@ -43,14 +34,14 @@ public sealed class UpgradeSpec
             Assert.Contains($"Level: {Versions.Fourth}", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
         }
 
-        await RestartAsync(cluster, load, "node-1", Tool.Executable);
+        await cluster.RollAsync(load, "node-1", Tool.Executable);
         await cluster.UntilLevelIsRaisedAsync();
         var token = await cluster.GrantAsync("after");
         await cluster.UntilToldAsync("node-1", "after", events => events.Any(e => e.Token.Value == token));
         foreach (var command in new[] { "health", "members", "cluster show", "lock old -- true", "decide size large" })
             await RunReleasedAsync(cluster, release, command);
 
-        await RestartAsync(cluster, load, "node-1", release);
+        await cluster.RollAsync(load, "node-1", release);
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
     }
@@ -58,7 +49,8 @@ public sealed class UpgradeSpec
     [Fact]
     public async Task A_group_that_is_two_formats_behind_should_be_upgraded_after_a_full_stop()
     {
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: await BuildAsync(EarlierRelease));
+        var release = await Releases.BuildCliAsync(Releases.OfFormat2);
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Upgrading.Settings, program: release);
         await cluster.DoAsync("decide colour red");
         var before = await cluster.GrantAsync("before");
         foreach (var node in cluster.Nodes)
@@ -76,7 +68,7 @@ public sealed class UpgradeSpec
     [Fact]
     public async Task Transactions_should_be_applied_once_during_a_rolling_upgrade_from_the_last_release()
     {
-        var release = await BuildAsync(Release);
+        var release = await Releases.BuildCliAsync();
         await using var cluster = await RealCluster.StartNodesAsync(command: BankNodeCommand.Name, program: release);
         using var member = await cluster.JoinAsync(Config.Empty);
         await using var load = new TransferLoad(member, cluster);
@@ -113,30 +105,5 @@ public sealed class UpgradeSpec
     {
         var ended = await Tool.EndAsync(Tool.Start("env", [Tool.LongTimeout, release, .. command.Split(' ')], contacts: cluster.Contacts));
         Assert.True(ended.ExitCode == 0, $"{command}: {ended}");
-    }
-
-    private static async Task RestartAsync(RealCluster cluster, LockLoad load, string node, string program)
-    {
-        await cluster.StopAsync(node);
-        await load.GoesOnAsync();
-        cluster.Program = program;
-        cluster.Restart(node);
-        await cluster.UntilWholeAsync();
-        await load.GoesOnAsync();
-    }
-
-    /// <summary>Builds the tool of a commit, unless an earlier run has done so.</summary>
-    private static async Task<string> BuildAsync(string commit)
-    {
-        const string Script = """
-            [ -e "$2/akka-consensus" ] && exit
-            work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT && cd "$work" && git -C "$0" archive "$1" | tar -x &&
-            dotnet build src/Akka.Consensus.Cli -c Release -p:RunAnalyzers=false -p:NuGetAudit=false --disable-build-servers &&
-            mkdir -p "$(dirname "$2")" && mv src/Akka.Consensus.Cli/bin/Release/net10.0 "$2"
-            """;
-        var folder = Path.Combine(Repository.Root, "artifacts", commit);
-        var built = await Tool.EndAsync(Tool.Start("sh", ["-c", Script, Repository.Root, commit, folder]), Tool.LongWork);
-        Assert.True(built.ExitCode == 0, $"this test needs a clone with its history: {built}");
-        return Path.Combine(folder, "akka-consensus");
     }
 }

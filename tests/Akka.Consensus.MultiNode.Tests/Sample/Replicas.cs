@@ -40,6 +40,9 @@ internal sealed partial class Replicas : IAsyncDisposable
             ClosePort(replica);
     }
 
+    /// <summary>The executable of the processes that are started from now on.</summary>
+    public string Program { get; set; } = Executable;
+
     /// <summary>Further environment variables of the processes, as NAME=VALUE.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
@@ -192,7 +195,7 @@ internal sealed partial class Replicas : IAsyncDisposable
     {
         _started.Add(LoggedProcess.Start("env",
         [
-            .. Variables, Executable, $"--Urls=http://127.0.0.1:{ports.Http}", $"--Remote:Port={ports.Own}",
+            .. Variables, Program, $"--Urls=http://127.0.0.1:{ports.Http}", $"--Remote:Port={ports.Own}",
             "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
             $"--Consensus:Peers={string.Join(',', _ports.Select(peer => $"127.0.0.1:{peer.Public}"))}", $"--Consensus:Voters={Count}",
             $"--ConnectionStrings:Shop={Database}", $"--Consensus:WitnessDirectory={_folder}/witness-{ports.Own}", .. own, .. Arguments,
