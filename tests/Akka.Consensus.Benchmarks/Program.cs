@@ -80,7 +80,7 @@ var postgres = new Argument<string?>("CONNECTION")
     Description = "The connection string of an empty PostgreSQL database. By default, a temporary server is started.",
     Arity = ArgumentArity.ZeroOrOne,
 };
-var database = new Command("database", "Measure seats beside the other stores and DistributedLock.") { postgres, seconds, rounds };
+var database = new Command("database", "Measure seats beside the log file and DistributedLock.") { postgres, seconds, rounds };
 database.SetAction(async (parsed, stop) =>
 {
     var given = parsed.GetValue(postgres);

@@ -21,10 +21,10 @@ internal sealed class DatabaseLocks(string store) : Applications(Kind, store)
     private const string Seats = "seats";
     private const string Advisory = "DistributedLock";
 
-    public static string[] Stores { get; } = ["file", "plugin", Seats, Advisory];
+    public static string[] Stores { get; } = ["file", Seats, Advisory];
 
-    /// <summary>In seconds. On two cores, the JIT compiler works on the plugin for about 40 s, and slows each call fivefold.</summary>
-    public int FirstWarmUp => store is "plugin" or Seats ? 45 : 15;
+    /// <summary>In seconds. On two cores, the JIT compiler works on the SQL plugin for about 40 s, and slows each call fivefold.</summary>
+    public int FirstWarmUp => store == Seats ? 45 : 15;
 
     /// <summary>Runs as one of the applications.</summary>
     public static Task RunAsync(string store, Place place)
@@ -43,7 +43,6 @@ internal sealed class DatabaseLocks(string store) : Applications(Kind, store)
             (options.Name, options.Peers) = ($"shop-{place.Index}", [.. Indexes.Select(i => $"{Host}:{place.FirstPort + i}")]);
         var builder = CreateBuilder();
         builder.Services.AddReplicatedLocks().AddAkka("shop", akka => akka
-            .AddHocon($"akka.consensus.journal.store = {(store == Seats ? "plugin" : store)}", HoconAddMode.Prepend)
             .WithRemoting(Host, place.FirstPort + place.Index)
             .WithClustering()
             .WithSqlPersistence(connection, "PostgreSQL")

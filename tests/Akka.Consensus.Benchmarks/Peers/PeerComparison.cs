@@ -123,7 +123,7 @@ internal static class PeerComparison
         Print(figures);
     }
 
-    /// <summary>Measures the stores of a journal on one PostgreSQL server, and that server's own locks.</summary>
+    /// <summary>Measures voters with disks, voters with seats on one PostgreSQL server, and that server's own locks.</summary>
     public static async Task RunDatabaseAsync(string connection, int rounds, int seconds, CancellationToken stop)
     {
         Environment.SetEnvironmentVariable(DatabaseLocks.Variable, connection);
@@ -144,7 +144,7 @@ internal static class PeerComparison
         PrintFigures(figures);
         TextTable.Write(Terminal.Out,
         [
-            ["ratio to the file store", .. DatabaseLocks.Stores],
+            ["ratio to the file", .. DatabaseLocks.Stores],
             .. figures.GroupBy(f => f.Name).Select(string[] (row) => [row.Key, .. DatabaseLocks.Stores.Select(store => Spread(
                 row.Where(f => f.System == store).Select(f => f.Value / row.First(file => file.Round == f.Round).Value)))]),
         ]);
