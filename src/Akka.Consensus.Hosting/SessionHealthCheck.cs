@@ -1,4 +1,3 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Clustering;
 using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Clustering.Leases;

@@ -1,5 +1,4 @@
 using Akka.Consensus.Locks;
-using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 

@@ -27,7 +27,7 @@ internal static class PlainText
         {
             if (shortened.Length + rune.Utf16SequenceLength > maxLength)
                 break;
-            shortened.Append(rune.ToString());
+            shortened.Append(rune);
         }
 
         return shortened.ToString();

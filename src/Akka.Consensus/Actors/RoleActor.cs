@@ -5,7 +5,6 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Driver;
 using Akka.Consensus.Core.Members;
-using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Journal;

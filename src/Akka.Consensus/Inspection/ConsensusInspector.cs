@@ -2,7 +2,6 @@ using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Names;

@@ -1,4 +1,3 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Members;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions.Runtime;
 

@@ -20,7 +20,7 @@ internal static class Printable
             return text;
         var shown = new StringBuilder(text.Length);
         foreach (var rune in text.EnumerateRunes())
-            shown.Append((IsShown(rune) ? rune : Rune.ReplacementChar).ToString());
+            shown.Append(IsShown(rune) ? rune : Rune.ReplacementChar);
         return shown.ToString();
     }
 

@@ -1,4 +1,3 @@
-using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks.Session;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;

@@ -1,4 +1,3 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions.Runtime;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Telemetry;
 
 namespace Akka.Consensus.Transactions.Runtime;

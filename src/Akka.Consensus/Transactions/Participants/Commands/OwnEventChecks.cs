@@ -1,4 +1,3 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Objects;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence.Journal;
