@@ -17,12 +17,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The version is derived from the history.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       # The gate installs packages and creates network namespaces, so it runs as root.
@@ -30,7 +30,7 @@ jobs:
       - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/run build
       # The archive has the sources too. With the later times of a new checkout, everything would be compiled again.
       - run: sudo tar --create --format posix --use-compress-program 'zstd --long -T0' --file "$RUNNER_TEMP/build.tar.zst" .
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: build
           path: ${{ runner.temp }}/build.tar.zst
@@ -46,18 +46,18 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: build
           path: ${{ runner.temp }}
       - run: sudo tar --extract --zstd --file "$RUNNER_TEMP/build.tar.zst"
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - run: sudo git config --system --add safe.directory "$PWD"
       - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/run ${{ matrix.part }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: gate-${{ matrix.part }}
           path: artifacts/ci/
@@ -82,10 +82,10 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - run: dotnet run -c Release --project src/Akka.Consensus.Cli -- demo

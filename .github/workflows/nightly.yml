@@ -15,7 +15,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -47,12 +47,12 @@ jobs:
           --health-cmd "/opt/mssql-tools18/bin/sqlcmd -C -b -S 127.0.0.1 -U sa -P Nightly-0nly -Q 'SELECT 1'"
           --health-start-period 20s --health-interval 5s --health-timeout 10s --health-retries 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrades build earlier releases.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - if: matrix.part == 'chart' || matrix.part == 'deployment' || matrix.part == 'workflow'
@@ -72,7 +72,7 @@ jobs:
       - run: sudo git config --system --add safe.directory "$PWD"
       - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" "AKKA_CONSENSUS_SQLSERVER=$AKKA_CONSENSUS_SQLSERVER" .ci/long "$PART"
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.part }}
           path: artifacts/ci/
