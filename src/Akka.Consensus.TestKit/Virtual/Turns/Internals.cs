@@ -9,8 +9,10 @@ internal static class Internals
     private const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     /// <summary>A type of the namespace System.Threading.</summary>
-    public static Type Threading(string name) =>
-        typeof(ThreadPool).Assembly.GetType($"System.Threading.{name}") ?? throw new MissingMemberException("System.Threading", name);
+    public static Type Threading(string name) => OfRuntime("System.Threading", name);
+
+    /// <summary>A type of the namespace System.Runtime.CompilerServices.</summary>
+    public static Type CompilerServices(string name) => OfRuntime("System.Runtime.CompilerServices", name);
 
     public static FieldInfo Field(this Type type, string name) =>
         type.GetField(name, Any) ?? throw new MissingMemberException(type.Name, name);
@@ -34,4 +36,7 @@ internal static class Internals
             return null;
         }
     }
+
+    private static Type OfRuntime(string space, string name) =>
+        typeof(ThreadPool).Assembly.GetType($"{space}.{name}") ?? throw new MissingMemberException(space, name);
 }

@@ -13,8 +13,7 @@ internal sealed class PrivateQueue
     private readonly FieldInfo _threadLocals = Internals.Threading("ThreadPoolWorkQueueThreadLocals").Field("threadLocals");
     private readonly MethodInfo _list = Internals.Threading("ThreadPoolWorkQueue+WorkStealingQueueList").Method("Add");
     private readonly MethodInfo _unlist = Internals.Threading("ThreadPoolWorkQueue+WorkStealingQueueList").Method("Remove");
-    private readonly FieldInfo _state = typeof(Task).Field("m_stateObject");
-    private readonly PropertyInfo _context = typeof(Task).Property("CapturedContext");
+    private readonly WorkContexts _contexts = new();
     private readonly FieldInfo _queueOf;
     private readonly MethodInfo _push;
     private readonly Func<object?> _pop;
@@ -48,9 +47,8 @@ internal sealed class PrivateQueue
     /// <summary>Runs an item on the calling thread.</summary>
     public void Execute(object item) => _execute(item, null);
 
-    /// <summary>The context in which an item continues; null if it is unknown. An async method keeps it as its task's state.</summary>
-    public ExecutionContext? ContextOf(object item) =>
-        item is Task ? _state.GetValue(item) as ExecutionContext ?? _context.GetValue(item) as ExecutionContext : null;
+    /// <summary>The context in which an item continues; null if it is unknown.</summary>
+    public ExecutionContext? ContextOf(object item) => _contexts.Of(item);
 
     /// <summary>Becomes the local queue of the calling worker, for the item that it has just dequeued.</summary>
     /// <param name="next">The item that this worker, and no other, dequeues after the present one has returned.</param>
