@@ -21,7 +21,7 @@ public class JournalWrites
         _row = new byte[Bytes];
         _folder = Directory.CreateTempSubdirectory("akka-consensus-journal-");
         var path = Path.Combine(_folder.FullName, JournalLog.FileName);
-        RowFile.Create(path);
+        RowFile.Create(path, []);
         _file = RowFile.Open(path);
     }
 

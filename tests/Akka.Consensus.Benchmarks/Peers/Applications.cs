@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Akka.Consensus.Cli;
 using Akka.Consensus.TestKit.Nodes;
 using Microsoft.AspNetCore.Builder;

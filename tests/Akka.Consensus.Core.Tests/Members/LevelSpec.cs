@@ -3,7 +3,6 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Tests.Leader;
-using Akka.Consensus.Simulation.Tables;
 using Xunit;
 using static Akka.Consensus.Core.Tests.Members.ChangingGroup;
 

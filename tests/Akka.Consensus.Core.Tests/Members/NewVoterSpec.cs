@@ -45,9 +45,9 @@ public sealed class NewVoterSpec
     [InlineData(true, 5, MemberHealth.NotApplying, true)]
     [InlineData(true, 5, MemberHealth.NotVoting, false)]
     [InlineData(false, 5, MemberHealth.Silent, false)]
-    [InlineData(true, 5, null, true)]
-    [InlineData(true, 0, null, false)]
-    public void A_new_voter_should_count_only_while_it_votes(bool isHeard, long reached, MemberHealth? health, bool votes)
+    [InlineData(true, 5, MemberHealth.Unknown, true)]
+    [InlineData(true, 0, MemberHealth.Unknown, false)]
+    public void A_new_voter_should_count_only_while_it_votes(bool isHeard, long reached, MemberHealth health, bool votes)
     {
         var (leader, stopSign) = (Planned.Voters[0], new LogIndex(5));
         var answer = new MembersAnswer(1, Planned.Seal(stopSign, leader), leader, stopSign,

@@ -1,4 +1,3 @@
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.StateMachines;
 using Xunit;
 
