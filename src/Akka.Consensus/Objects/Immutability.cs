@@ -58,6 +58,17 @@ internal sealed class Immutability(Assembly ofRoot)
     private static IEnumerable<FieldInfo> FieldsOf(Type type) =>
         Ancestry(type).SelectMany(part => part.GetFields(Any | BindingFlags.DeclaredOnly));
 
+    /// <summary>The types that a field can hold. A union declares its value as an object, and has one constructor for each case.</summary>
+    private static IEnumerable<Type> TypesHeldBy(FieldInfo field)
+    {
+        var owner = field.DeclaringType!;
+        var isUnionValue = owner.IsDefined(typeof(UnionAttribute)) && field.FieldType == typeof(object)
+            && field.IsDefined(typeof(CompilerGeneratedAttribute)) && ObjectComparison.NameOf(field) == nameof(IUnion.Value);
+        return isUnionValue
+            ? owner.GetConstructors(Any).SelectMany(constructor => constructor.GetParameters()).Select(p => p.ParameterType)
+            : [field.FieldType];
+    }
+
     private static Type DefinitionOf(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     /// <summary>Whether no code outside the class can make it change a private field.</summary>
@@ -133,7 +144,7 @@ internal sealed class Immutability(Assembly ofRoot)
         string? InspectField(FieldInfo field)
         {
             var name = $"{field.DeclaringType!.Name}.{ObjectComparison.NameOf(field)}";
-            return IsFixed(field) ? Inspect(field.FieldType, name) : name;
+            return IsFixed(field) ? First(TypesHeldBy(field).Select(held => Inspect(held, name))) : name;
         }
     }
 

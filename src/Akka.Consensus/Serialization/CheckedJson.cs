@@ -71,7 +71,7 @@ internal sealed class CheckedJson
     private static void Watch(JsonTypeInfo info)
     {
         var declared = info.Type;
-        if (info.Kind == JsonTypeInfoKind.None || declared.IsValueType || declared.IsArray)
+        if (info.Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Union || declared.IsValueType || declared.IsArray)
             return;
         var hasSetters = !ObjectShape.Of(declared).IsReadOnly;
         if (info.Kind != JsonTypeInfoKind.Object)

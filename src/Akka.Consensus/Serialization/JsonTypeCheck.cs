@@ -125,6 +125,8 @@ internal sealed class JsonTypeCheck
         var info = _options.GetTypeInfo(type);
         if (IsCustom(info.Converter) || info.Kind == JsonTypeInfoKind.None)
             return null;
+        if (info.Kind == JsonTypeInfoKind.Union)
+            return InspectUnion(info, place);
         IsUndecided |= info is not { NumberHandling: null, UnmappedMemberHandling: null };
         var problem = info.ElementType is null ? InspectObject(info, place) : InspectCollection(info, place);
         foreach (var derived in info.PolymorphismOptions?.DerivedTypes ?? [])
@@ -141,6 +143,13 @@ internal sealed class JsonTypeCheck
         if (converter is null || converter.GetType().Assembly == typeof(JsonConverter).Assembly || _lossless.Contains(converter))
             return false;
         return IsUndecided = HasConverter = true;
+    }
+
+    private string? InspectUnion(JsonTypeInfo info, Place place)
+    {
+        // The JSON does not name the case, so only reading shows whether the same one comes back.
+        IsUndecided = true;
+        return info.UnionCases.Select(option => Inspect(option.CaseType, place)).FirstOrDefault(problem => problem is not null);
     }
 
     private string? InspectCollection(JsonTypeInfo info, Place place)
