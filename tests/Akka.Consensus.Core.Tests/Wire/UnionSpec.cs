@@ -15,7 +15,7 @@ public sealed class UnionSpec
     [InlineData(typeof(Payment), null)]
     [InlineData(typeof(Id), null)]
     [InlineData(typeof(Lines), "Lines.Value")]
-    [InlineData(typeof(Step), "Draft.Text")]
+    [InlineData(typeof(Step), "Step.Value")]
     public void A_union_should_be_as_immutable_as_its_cases(Type type, string? member) =>
         Assert.Equal(member, Immutability.FindMutablePart(type));
 
