@@ -49,7 +49,7 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         await using var turn = (await AcquireAsync(ClusterLocks.Operator, by, stop).ConfigureAwait(false)).ConfigureAwait(false);
         var member = await CheckAsync(stop).ConfigureAwait(false);
         var name = (isGraceful ? ClusterLocks.LeaveRequestPrefix : ClusterLocks.DownRequestPrefix) + member.Id;
-        await using var request = (await RequestAsync(name, by, stop).ConfigureAwait(false)).ConfigureAwait(false);
+        await using var request = (await AcquireAsync(name, $"Requested by {by}.", stop).ConfigureAwait(false)).ConfigureAwait(false);
 
         // A healthy member reads the log only once in session-ttl, but at once after it has lost its lock. Its leases are not affected.
         foreach (var held in await locks.ListAsync(ClusterLocks.Member(member.Id), cancellationToken: stop).ConfigureAwait(false))
@@ -67,19 +67,6 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         {
             throw new OperationRefusedException($"Without {member.Name}, only {remaining.Count} of {status.Members.Count} voters are "
                 + "available, and all singletons and shards would stop. Start the missing voters first, or use --force.");
-        }
-    }
-
-    private async Task<LockHandle> RequestAsync(string name, string by, CancellationToken stop)
-    {
-        try
-        {
-            return await AcquireAsync(name, $"Requested by {by}.", stop).ConfigureAwait(false);
-        }
-        catch (UnauthorizedAccessException refused)
-        {
-            throw new UnauthorizedAccessException("Removing a member requires the voters' operator secret. Set "
-                + $"{LockClientSettings.OperatorSecretVariable} or akka.consensus.operator-secret.", refused);
         }
     }
 
@@ -123,6 +110,12 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         var options = new LockOptions { Value = PlainText.Shorten(value, Request.MaxTextLength) };
         var answer = await client.AcquireAsync(new Acquire(name, Waits: true), options, client.Settings.RequestTimeout, queued: null, stop)
             .ConfigureAwait(false);
+        if (answer.Failure is { Reason: AcquireFailure.NotPermitted })
+        {
+            throw new UnauthorizedAccessException("Removing a member requires the voters' operator secret. Set "
+                + $"{LockClientSettings.OperatorSecretVariable} or akka.consensus.operator-secret.");
+        }
+
         return answer.Handle ?? throw new OperationRefusedException("Another member is being removed, or the quorum was lost. Try again.");
     }
 }

@@ -43,7 +43,7 @@ internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperati
 /// <para>A decision that has waited 250 ms for the pool also tries an extra connection, and closes it after its statements. While the
 /// pool stays exhausted, the next ones do not wait, and reuse theirs. An extra connection has the data source's settings, password
 /// provider and connection initializer. If the server refuses it, or if the data source is not an <c>NpgsqlDataSource</c> of Npgsql 8 to
-/// 10, the participant warns, and the decision keeps waiting for the pool.</para>
+/// 11, the participant warns, and the decision keeps waiting for the pool.</para>
 /// <para>Replicate the database synchronously, or a failover can lose a prepared transaction. The participant cannot notice that loss after
 /// it has sent <c>COMMIT PREPARED</c>, or if it restarts between the decision and that statement.</para>
 /// </remarks>
