@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Remoting;

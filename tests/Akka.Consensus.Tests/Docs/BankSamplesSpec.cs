@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Tests.Telemetry;
 using Akka.Consensus.Transactions;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Names;

@@ -120,6 +120,17 @@ public abstract class ImportSpec : TestBed
         return [.. voter.Log.Warnings.Where(line => line.Contains("akka.consensus.journal.store", StringComparison.Ordinal))];
     }
 
+    /// <summary>Leaves a complete copy under its temporary name, beside a source that is not retired.</summary>
+    protected void InterruptBeforeRetirement()
+    {
+        var import = ImportOf(StartImporter());
+        for (var step = 1; !File.Exists(StoreImport.CopyIn(VoterFolder)); step++)
+        {
+            using var source = new InterruptedStore(import.Find()!, step);
+            Assert.Throws<OperationCanceledException>(() => JournalLog.Open(VoterFolder, mark => import.TryCopy(source, mark)));
+        }
+    }
+
     /// <summary>Starts a named node in an empty directory, which may bootstrap a group.</summary>
     private protected SoleVoter StartFounder() => new(Path.Combine(Folder, "founder"),
         $"{Settings}\nname = pod, bootstrap-nodes = [pod], voters = 1, members = [], election-timeout = 150ms, heartbeat-interval = 50ms",

@@ -70,6 +70,26 @@ public sealed class PostgresImportSpec(PostgresServer server) : ImportSpec
             + "UPDATE akka_consensus_voter SET voter = 'default/node-1~0000000b'");
 
         await ContinueAsync(Settings, Application);
+
+        Assert.True(Execute("SELECT to_regclass('former_first_journal') IS NULL AND count(*) > 0 FROM former_first_moved_journal") is true);
+    }
+
+    [Fact]
+    public async Task An_older_copy_of_the_directory_should_not_import_the_outdated_rows_again()
+    {
+        await ContinueAsync(Settings, Application);
+        Directory.Delete(Folder, recursive: true);
+        await Released.ExtractAsync(Folder);
+
+        Assert.Contains("is outdated", Assert.Throws<JournalException>(() => ReleasedVoter.Start(Folder, Settings)).Message);
+    }
+
+    [Fact]
+    public void A_copy_should_not_be_used_while_its_source_may_have_later_votes()
+    {
+        InterruptBeforeRetirement();
+
+        Assert.Contains("was interrupted", Refusal(settings: ""), StringComparison.Ordinal);
     }
 
     [Fact]

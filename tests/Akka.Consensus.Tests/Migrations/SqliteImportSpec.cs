@@ -21,6 +21,17 @@ public sealed class SqliteImportSpec : ImportSpec
     public async Task The_file_should_be_imported_without_the_setting() => Assert.Single(await ContinueAsync(settings: "", Application));
 
     [Fact]
+    public async Task A_write_ahead_log_should_follow_its_database_after_a_crash_between_the_renames()
+    {
+        InterruptBeforeRetirement();
+        File.Move(Database, Path.Combine(VoterFolder, "journal.former.db"));
+
+        await ContinueAsync(Settings, Application);
+
+        Assert.Empty(Directory.GetFiles(VoterFolder, "journal.db*"));
+    }
+
+    [Fact]
     public void A_lost_write_ahead_log_should_be_noticed()
     {
         File.Delete($"{Database}-wal");

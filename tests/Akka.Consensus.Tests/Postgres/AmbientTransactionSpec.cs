@@ -2,7 +2,6 @@ using System.Transactions;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Seats;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Copies;

@@ -2,7 +2,6 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Wires;
 using Microsoft.Data.Sqlite;
 using Xunit;

@@ -1,7 +1,6 @@
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats.Database;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

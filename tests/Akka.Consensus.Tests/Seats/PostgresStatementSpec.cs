@@ -1,7 +1,6 @@
 using Akka.Configuration;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats.Database;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Npgsql;
 using Xunit;

@@ -1,5 +1,3 @@
-using Akka.Configuration;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Hosting;
 using Xunit;

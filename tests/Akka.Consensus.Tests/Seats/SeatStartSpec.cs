@@ -1,7 +1,6 @@
 using Akka.Actor.Setup;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Hosting;
 using Xunit;

@@ -1,5 +1,4 @@
 using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Xunit;
 using static Akka.Consensus.Tests.Postgres.PostgresWithStandby;

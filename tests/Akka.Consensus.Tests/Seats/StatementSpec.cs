@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Tests.Journal;
 using Xunit;
 using static Akka.Consensus.Tests.Seats.SeatStatements;
 

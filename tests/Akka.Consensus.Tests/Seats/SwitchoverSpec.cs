@@ -1,4 +1,3 @@
-using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;

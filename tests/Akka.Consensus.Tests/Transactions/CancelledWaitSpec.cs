@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Transactions;

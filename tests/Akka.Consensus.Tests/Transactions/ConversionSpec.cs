@@ -1,6 +1,5 @@
 using System.Threading.Channels;
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;

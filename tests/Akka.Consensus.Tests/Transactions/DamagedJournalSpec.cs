@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Runtime;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence;
 using Xunit;

@@ -2,7 +2,6 @@ using System.Data.Common;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.TestKit;
 using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Postgres;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Tests.Postgres;

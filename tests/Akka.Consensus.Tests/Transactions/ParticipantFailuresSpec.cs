@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Transactions.Runtime;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Transactions;

@@ -2,7 +2,6 @@ using System.IO.Compression;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Serialization;

@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;

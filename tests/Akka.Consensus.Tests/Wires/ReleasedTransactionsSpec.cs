@@ -2,7 +2,6 @@ using System.IO.Compression;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Transactions;
