@@ -1,5 +1,6 @@
 using Akka.Consensus.Clustering;
 using Akka.Consensus.Clustering.Downing;
+using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
