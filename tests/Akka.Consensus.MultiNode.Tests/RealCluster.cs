@@ -77,6 +77,19 @@ public sealed class RealCluster : IAsyncDisposable
     public static async Task<RealCluster> StartNodesAsync(Func<string, int, string>? settings = null,
         IReadOnlyList<string>? environment = null, int nodes = 3, string command = "node", int spares = 0, string? program = null)
     {
+        var cluster = await LaunchNodesAsync(settings, environment, nodes, command, spares, program);
+        await cluster.UntilAllVoteAsync();
+
+        // Another program may be an older release.
+        if (program is null)
+            await cluster.UntilLevelIsRaisedAsync();
+        return cluster;
+    }
+
+    /// <summary>Like <see cref="StartNodesAsync"/>, without the wait. This process cannot ask a node before 1.0.</summary>
+    public static async Task<RealCluster> LaunchNodesAsync(Func<string, int, string>? settings = null,
+        IReadOnlyList<string>? environment = null, int nodes = 3, string command = "node", int spares = 0, string? program = null)
+    {
         var cluster = new RealCluster(nodes, environment, command, spares) { Program = program ?? Tool.Executable };
         new LocalCluster(cluster.Folder, nodes, cluster._ports[0]).Write();
         foreach (var (node, port) in cluster.Nodes.Zip(cluster._ports))
@@ -90,11 +103,6 @@ public sealed class RealCluster : IAsyncDisposable
             cluster.Restart(node);
         }
 
-        await cluster.UntilAllVoteAsync();
-
-        // Another program may be an older release.
-        if (program is null)
-            await cluster.UntilLevelIsRaisedAsync();
         return cluster;
     }
 

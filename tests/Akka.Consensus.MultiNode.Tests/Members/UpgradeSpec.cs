@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Configuration;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Cli.Lab.Demo.Transfer;
@@ -50,13 +51,20 @@ public sealed class UpgradeSpec
     public async Task A_group_that_is_two_formats_behind_should_be_upgraded_after_a_full_stop()
     {
         var release = await Releases.BuildCliAsync(Releases.OfFormat2);
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Upgrading.Settings, program: release);
-        await cluster.DoAsync("decide colour red");
-        var before = await cluster.GrantAsync("before");
+        await using var cluster = await RealCluster.LaunchNodesAsync((_, _) => Upgrading.Settings, program: release);
+        await UntilAsync(async () => (await Tool.EndAsync(Tool.Start(release, ["health"], contacts: cluster.Contacts))).ExitCode == 0);
+        await RunReleasedAsync(cluster, release, "decide colour red");
+        var token = await RunReleasedAsync(cluster, release, "lock before -- printenv AKKA_CONSENSUS_TOKEN");
+        var before = long.Parse(token, CultureInfo.InvariantCulture);
+
+        // An operator who tries a rolling upgrade is told what to do, and has lost nothing.
+        await cluster.StopAsync("node-3");
+        cluster.Program = Tool.Executable;
+        cluster.Restart("node-3");
+        await cluster.UntilLoggedAsync("node-3", Versions.PeerTooOld);
         foreach (var node in cluster.Nodes)
             await cluster.StopAsync(node);
 
-        cluster.Program = Tool.Executable;
         await cluster.HealAsync();
         await cluster.UntilLevelIsRaisedAsync();
 
@@ -101,9 +109,11 @@ public sealed class UpgradeSpec
         await RunReleasedAsync(cluster, release, "health");
     }
 
-    private static async Task RunReleasedAsync(RealCluster cluster, string release, string command)
+    /// <returns>The standard output.</returns>
+    private static async Task<string> RunReleasedAsync(RealCluster cluster, string release, string command)
     {
         var ended = await Tool.EndAsync(Tool.Start("env", [Tool.LongTimeout, release, .. command.Split(' ')], contacts: cluster.Contacts));
         Assert.True(ended.ExitCode == 0, $"{command}: {ended}");
+        return ended.Output;
     }
 }

@@ -22,7 +22,8 @@ public sealed class ExpiredNodeSpec : IDisposable
     public async Task A_node_should_not_be_ready_from_the_expiry_of_its_certificate_until_the_renewal()
     {
         Install(TimeSpan.FromHours(1));
-        await using var services = new ServiceCollection().AddLogging().AddAkka("consensus", Configure).BuildServiceProvider();
+        await using var services = new ServiceCollection().AddLogging().AddHealthChecks().Services
+            .AddAkka("consensus", Configure).BuildServiceProvider();
         var node = services.GetRequiredService<ActorSystem>();
         Cluster.Cluster.Get(node).Join(Cluster.Cluster.Get(node).SelfAddress);
         try
