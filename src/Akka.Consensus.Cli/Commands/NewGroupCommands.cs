@@ -98,7 +98,7 @@ internal static class NewGroupCommands
         var epoch = survivor.Acceptor.VotingPermission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
         Warn(json ? Terminal.Error : Terminal.Out, settings, survivor);
         if (Terminal.ReadLine()?.Trim() != Sentence)
-            throw new CliException("The confirmation does not match, so nothing was changed.");
+            throw new CliException("The confirmation does not match, so no new group was created.");
         await node.RecoverAsync(survivor, epoch);
         return SayWhatIsNext(settings, options, epoch, isDrill: false, json);
     }
