@@ -83,7 +83,7 @@ public abstract class ImportSpec : TestBed
         using (var mark = HighWaterMark.Open(VoterFolder))
         {
             var role = mark.Of("default-acceptor");
-            
+
             // The mark keeps two rows of each role.
             for (var slot = 0; slot < 2; slot++)
                 role.Raise(role.Last with { Checksum = new(1) });
