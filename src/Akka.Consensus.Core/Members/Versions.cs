@@ -23,6 +23,9 @@ internal static class Versions
     /// <summary>Adds <see cref="RaiseTokens"/>. Groups with seats begin at it, and no other group is raised to it.</summary>
     public const int Fifth = 5;
 
+    /// <summary>Adds the batches of Paxos Commit, and stacked votes.</summary>
+    public const int Sixth = 6;
+
     /// <summary>The oldest version that a running node may have, and the oldest format in which a leader takes commands.</summary>
     public const int Oldest = Fourth;
 
