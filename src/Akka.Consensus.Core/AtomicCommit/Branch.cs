@@ -51,6 +51,9 @@ internal abstract class Branch(string name, Transaction transaction, Operation o
     /// <inheritdoc cref="Prepare.Reserves"/>
     public PaxosCommit.AcceptorSet Reserves { get; set; }
 
+    /// <inheritdoc cref="Run.TraceParent"/>
+    public string? TraceParent { get; set; }
+
     /// <summary>What the vote tells the client.</summary>
     public VoteDetail? Detail { get; set; }
 

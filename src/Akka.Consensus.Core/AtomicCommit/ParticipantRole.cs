@@ -156,7 +156,7 @@ internal class ParticipantRole : IRole
         _scheduler.Tick(now, effects);
     }
 
-    public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    public virtual void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (_table.IsForged(message))
             return;
@@ -403,6 +403,7 @@ internal class ParticipantRole : IRole
     {
         var branch = Add(prepare.Transaction, prepare.Operation);
         (branch.Since, branch.HeardAt, branch.Request, branch.Reserves) = (now, now, prepare.Request, prepare.Reserves);
+        branch.TraceParent = prepare.TraceParent;
         _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
         if (Branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
             VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);

@@ -25,6 +25,9 @@ internal class RoleDriver(RoleAddress self, IRole core, IRoleHost host, Backlog 
     /// <summary>How soon the host must call <see cref="Tick"/>.</summary>
     public Pace Pace => _postponed.Count > 0 ? Pace.Busy : core.Pace;
 
+    /// <summary>The outcomes that wait for the journal.</summary>
+    public IEnumerable<IOutcome> Untold => Writes.Waiting.Select(effect => effect.Outcome).OfType<IOutcome>();
+
     private WriteOrder<Effect> Writes => field ??= new WriteOrder<Effect>(Release);
 
     /// <summary>Whether a core has found that its node must not vote. A restart would find the same.</summary>
@@ -71,9 +74,15 @@ internal class RoleDriver(RoleAddress self, IRole core, IRoleHost host, Backlog 
     /// <summary>Ends a step.</summary>
     public void Execute()
     {
-        for (var i = 0; i < Effects.Items.Count; i++)
-            Execute(Effects.Items[i]);
-        Effects.Clear();
+        try
+        {
+            for (var i = 0; i < Effects.Items.Count; i++)
+                Execute(Effects.Items[i]);
+        }
+        finally
+        {
+            Effects.Clear(); // the supervisor of a participant may resume it
+        }
     }
 
     /// <summary>The oldest pending event is durable, as the row with this number. What has waited for it leaves now.</summary>

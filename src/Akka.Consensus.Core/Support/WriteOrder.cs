@@ -13,6 +13,8 @@ internal sealed class WriteOrder<T>(Action<T> run)
 {
     private readonly Queue<(bool IsWrite, T? Item)> _waiting = new();
 
+    public IEnumerable<T> Waiting => _waiting.Where(each => !each.IsWrite).Select(each => each.Item!);
+
     /// <summary>An event was handed to the journal.</summary>
     public void Begin() => _waiting.Enqueue((true, default));
 

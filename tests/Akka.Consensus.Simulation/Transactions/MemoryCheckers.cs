@@ -40,7 +40,7 @@ internal sealed class MemoryIsBounded(Bank bank) : TransactionChecker(bank)
     public override void Stepped(RoleHost role)
     {
         var settings = Bank.Plan.Settings;
-        switch (role.Core)
+        switch (role.Participant ?? role.Core)
         {
             case CoordinatorRole coordinators:
                 Bound(role, "transactions undecided", coordinators.Active, c => c.Decision is null, settings.MaxActive);

@@ -28,7 +28,7 @@ internal sealed class ParticipantMoves(Bank bank, Prng random) : Observer
         if (World.Faults.IsOver)
             return;
         var host = bank.Participant(random.Pick(Names));
-        if (host is { Core: ParticipantRole core, Disk: { IsIdle: true, HasStrayWrite: false } })
+        if (host is { Participant: { } core, Disk: { IsIdle: true, HasStrayWrite: false } })
         {
             _formers.Add(new Former(host, core) { Position = host.Disk.Durable.Count });
             World.Faults.Note(Fault.RoleCrash, host.Name, "moves, and its former instance is paused");

@@ -169,7 +169,7 @@ internal sealed class TransactionProbes(World world) : Observer
 
     public override void Recovered(RoleHost role)
     {
-        foreach (var branch in (role.Core as ParticipantRole)?.Branches ?? [])
+        foreach (var branch in role.Participant?.Branches ?? [])
         {
             if (branch.IsInDoubt)
                 world.Probes.Hit(TransactionProbe.ParticipantRecoveredInDoubt);

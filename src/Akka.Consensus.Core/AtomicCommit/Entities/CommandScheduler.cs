@@ -53,7 +53,7 @@ internal class CommandScheduler<TState>(ParticipantRole role, EntityCore<TState>
         return true;
     }
 
-    public virtual void EndTurn(TimeSpan now, Effects effects) => role.ResumeVotes(now, effects);
+    public virtual void EndTurn(TimeSpan now, Effects effects) => entity.ResumeVotes(now, effects);
 
     protected virtual void PauseVotes() => role.PauseVotes();
 }

@@ -4,16 +4,20 @@ namespace Akka.Consensus.Core.AtomicCommit.Entities;
 
 /// <summary>
 /// The rules of a participant whose state is in its own journal: strict two-phase locking, with changes deferred until the commit.
-/// The shell passes each stored event both to the role and to this class. Not thread-safe.
+/// It takes all messages, runs the commit protocol in its <see cref="ParticipantRole"/>, and casts the votes. The shell only carries out
+/// the effects, and reports each <see cref="FinishBranch"/> as <see cref="Written"/>. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// Votes see <see cref="Latest"/>, which a crash can undo. That is safe because a vote follows those changes in the journal, and is sent
 /// only when it is durable. Everybody else sees <see cref="State"/>.
 /// </remarks>
-internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code, TState initial)
+internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code, TState initial) : IRole
 {
     // Each undecided write doubles the number of possible outcomes.
     private const int MaxCombined = 3;
+
+    // The role's effects in the present step.
+    private readonly Effects _steps = new();
 
     // The votes whose decisions are not in Latest. A read has no operation to apply.
     private readonly OrderedDictionary<TransactionId, Func<object>?> _undecided = [];
@@ -27,6 +31,10 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
 
     // Continues from Latest while the last pending write is an event. Nothing else then refers to that state.
     private Func<IReadOnlyList<object>, TState>? _addEvents;
+
+    public ParticipantRole Role => role;
+
+    public Pace Pace => role.Pace;
 
     /// <summary>The state with all durable changes.</summary>
     public TState State
@@ -56,39 +64,29 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     /// <summary>Whether <see cref="State"/> may be behind <see cref="Latest"/>.</summary>
     public bool IsWriting => _pending.Count > 0;
 
-    /// <summary>Votes on an operation, or lets it wait. If the application throws, nothing is held and no vote was cast.</summary>
-    public void Prepare(TimeSpan now, TransactionId id, object operation, Effects effects)
+    public void Start(TimeSpan now, Effects effects)
     {
-        // Only the check tells whether the operation writes, and the check must not read what an undecided write may change.
-        var keys = code.KeysOf(operation);
-        if (!TryAcquire(now, id, keys, isWrite: false, effects))
-            return;
-        var (branch, trial) = (role.Find(id)!, BeginTrial());
-        var vote = trial.Check(operation, out var reason);
-        if (vote is not (Vote.Yes or Vote.ReadOnly))
-        {
-            var (isFinal, value) = trial.DescribeRefusal(branch.Transaction);
-            role.Reject(now, id, isFinal ? AbortCause.Refused : AbortCause.Precondition, reason, effects, value);
-            return;
-        }
+        role.Start(now, _steps);
+        Drain(now, effects);
+    }
 
-        var isWrite = vote == Vote.Yes;
-        if (isWrite && !TryAcquire(now, id, keys, isWrite: true, effects))
-            return;
-        var stored = code.ReaderOf(branch.Operation, operation);
-        var result = trial.Run(branch, stored, isWrite); // if it fails, it would also fail in each replay after a commit
-        if (isWrite && FindInterference(trial, stored) is { } failure)
-        {
-            role.AwaitOthers(now, id, failure, effects);
-            return;
-        }
+    public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    {
+        role.Receive(now, from, message, _steps);
+        Drain(now, effects);
+    }
 
-        Invariant.Require(!_undecided.ContainsKey(id), "An entity votes once in a transaction.");
-        Invariant.Require(AreFree(keys, isWrite), "A key has one undecided writer, or only readers.");
-        Hold(id, keys, stored, isWrite);
+    public void Tick(TimeSpan now, Effects effects)
+    {
+        role.Tick(now, _steps);
+        Drain(now, effects);
+    }
 
-        // Reads are held too. Otherwise two transactions could each change what the other has read, and both commit (write skew).
-        role.Answer(now, id, vote, reason: null, effects, holdsReads: true, result);
+    /// <summary>Ends the turn of the commands.</summary>
+    public void ResumeVotes(TimeSpan now, Effects effects)
+    {
+        role.ResumeVotes(now, _steps);
+        Drain(now, effects);
     }
 
     /// <summary>Changes the state outside any transaction.</summary>
@@ -140,15 +138,6 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
             _pending.Enqueue((Id: null, State: default!, each));
     }
 
-    /// <summary>A decision is being written. Call it before the next vote, because the role already treats the keys as free.</summary>
-    public void Expect(FinishBranch finish)
-    {
-        var (id, isCommit) = (finish.Transaction.Id, finish.Decision == Decision.Commit);
-        var hasVoted = _undecided.Remove(id, out var write);
-        Invariant.Require(hasVoted || !isCommit, "A commit follows its vote, once.");
-        Append(id, isCommit && write is not null ? code.Commit(Latest, write(), id) : Latest);
-    }
-
     /// <summary>The decision of a transaction is durable, or without an id a change or a command's event.</summary>
     public void Written(TransactionId? id)
     {
@@ -172,7 +161,27 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     }
 
     /// <summary>Replays an event, or the votes of the checkpoint with which recovery begins.</summary>
-    public virtual void Recover(IEvent stored)
+    public void Recover(IEvent stored)
+    {
+        Replay(stored);
+        role.Recover(stored);
+    }
+
+    /// <summary>Ends the recovery. If the journal has lost the decision of a forgotten transaction, nothing else frees its keys.</summary>
+    public void EndRecovery()
+    {
+        foreach (var id in _undecided.Keys.Where(id => role.Find(id) is null).ToList())
+        {
+            _undecided.Remove(id);
+            role.Keys.Release(id);
+        }
+    }
+
+    /// <summary>An acknowledgement would let the voters forget a commit whose vote a repair can bring back.</summary>
+    public bool MustIgnore(IMessage message) =>
+        Objection is not null && message is Decide { Decision: Decision.Commit } commit && role.IsNew(commit.Transaction);
+
+    protected virtual void Replay(IEvent stored)
     {
         switch (stored)
         {
@@ -195,20 +204,6 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         }
     }
 
-    /// <summary>Ends the recovery. If the journal has lost the decision of a forgotten transaction, nothing else frees its keys.</summary>
-    public void Start()
-    {
-        foreach (var id in _undecided.Keys.Where(id => role.Find(id) is null).ToList())
-        {
-            _undecided.Remove(id);
-            role.Keys.Release(id);
-        }
-    }
-
-    /// <summary>An acknowledgement would let the voters forget a commit whose vote a repair can bring back.</summary>
-    public bool MustIgnore(IMessage message) =>
-        Objection is not null && message is Decide { Decision: Decision.Commit } commit && role.IsNew(commit.Transaction);
-
     protected virtual bool TryAcquire(TimeSpan now, TransactionId id, IReadOnlyList<string> keys, bool isWrite, Effects effects) =>
         role.TryAcquire(now, id, keys, isWrite, effects);
 
@@ -222,6 +217,98 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     {
         role.Keys.Hold(id, keys, isShared: !isWrite);
         _undecided[id] = isWrite ? operation : null;
+    }
+
+    /// <summary>Casts the votes for which the role has asked, and passes its other effects on. A vote adds further ones.</summary>
+    private void Drain(TimeSpan now, Effects effects)
+    {
+        try
+        {
+            for (var i = 0; i < _steps.Items.Count; i++)
+            {
+                var step = _steps.Items[i];
+                if (step.Outcome is FinishBranch finish)
+                    Expect(finish);
+                if (step.Outcome is PrepareBranch prepare)
+                    Prepare(now, prepare, _steps);
+                else
+                    effects.Add(step);
+            }
+        }
+        finally
+        {
+            _steps.Clear();
+        }
+    }
+
+    /// <summary>An operation that cannot be read, or for which the application throws, gets a no. That affects no other transaction.</summary>
+    private void Prepare(TimeSpan now, PrepareBranch prepare, Effects effects)
+    {
+        var id = prepare.Transaction.Id;
+        if (role.Objection is var (cause, reason))
+        {
+            role.Reject(now, id, cause, reason, effects);
+            return;
+        }
+
+        using var scope = code.Enter(prepare);
+        try
+        {
+            var operation = code.Read(prepare, out var obstacle);
+            if (obstacle is null)
+                CastVote(now, id, operation, effects);
+            else
+                role.Reject(now, id, AbortCause.Conflict, obstacle, effects);
+        }
+        catch (Exception unfit) when (unfit is not InvariantException && !code.IsFatal(unfit))
+        {
+            code.Failed(id, unfit);
+            role.Reject(now, id, AbortCause.Failed, unfit.Message, effects);
+        }
+    }
+
+    /// <summary>Votes on an operation, or lets it wait. If the application throws, nothing is held and no vote was cast.</summary>
+    private void CastVote(TimeSpan now, TransactionId id, object operation, Effects effects)
+    {
+        // Only the check tells whether the operation writes, and the check must not read what an undecided write may change.
+        var keys = code.KeysOf(operation);
+        if (!TryAcquire(now, id, keys, isWrite: false, effects))
+            return;
+        var (branch, trial) = (role.Find(id)!, BeginTrial());
+        var vote = trial.Check(operation, out var reason);
+        if (vote is not (Vote.Yes or Vote.ReadOnly))
+        {
+            var (isFinal, value) = trial.DescribeRefusal(branch.Transaction);
+            role.Reject(now, id, isFinal ? AbortCause.Refused : AbortCause.Precondition, reason, effects, value);
+            return;
+        }
+
+        var isWrite = vote == Vote.Yes;
+        if (isWrite && !TryAcquire(now, id, keys, isWrite: true, effects))
+            return;
+        var stored = code.ReaderOf(branch.Operation, operation);
+        var result = trial.Run(branch, stored, isWrite); // if it fails, it would also fail in each replay after a commit
+        if (isWrite && FindInterference(trial, stored) is { } failure)
+        {
+            role.AwaitOthers(now, id, failure, effects);
+            return;
+        }
+
+        Invariant.Require(!_undecided.ContainsKey(id), "An entity votes once in a transaction.");
+        Invariant.Require(AreFree(keys, isWrite), "A key has one undecided writer, or only readers.");
+        Hold(id, keys, stored, isWrite);
+
+        // Reads are held too. Otherwise two transactions could each change what the other has read, and both commit (write skew).
+        role.Answer(now, id, vote, reason: null, effects, holdsReads: true, result);
+    }
+
+    /// <summary>A decision is being written. This precedes the next vote, because the role already treats the keys as free.</summary>
+    private void Expect(FinishBranch finish)
+    {
+        var (id, isCommit) = (finish.Transaction.Id, finish.Decision == Decision.Commit);
+        var hasVoted = _undecided.Remove(id, out var write);
+        Invariant.Require(hasVoted || !isCommit, "A commit follows its vote, once.");
+        Append(id, isCommit && write is not null ? code.Commit(Latest, write(), id) : Latest);
     }
 
     private void RecoverVote(TransactionId id, Operation operation, bool isReadOnly)

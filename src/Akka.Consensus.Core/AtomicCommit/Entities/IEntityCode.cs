@@ -6,6 +6,18 @@ internal interface IEntityCode<TState>
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     bool MayInterfere { get; }
 
+    /// <summary>Surrounds all calls for one vote, so that they can be traced.</summary>
+    IDisposable Enter(PrepareBranch prepare);
+
+    /// <summary>Reads an operation for a vote, and throws if it is unfit. With an obstacle, the caller is to try again later.</summary>
+    object Read(PrepareBranch prepare, out string? obstacle);
+
+    /// <summary>Whether an exception has left the state unusable.</summary>
+    bool IsFatal(Exception failure);
+
+    /// <summary>The entity votes no because of an exception.</summary>
+    void Failed(TransactionId id, Exception failure);
+
     /// <summary>The application may change an operation, so each call of the result returns an unused one.</summary>
     /// <param name="operation">The serialized operation.</param>
     /// <param name="read">An object that was read from it before, which is reused if it is immutable; null for none.</param>

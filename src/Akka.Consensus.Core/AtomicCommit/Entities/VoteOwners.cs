@@ -58,12 +58,12 @@ internal sealed class VoteOwners(ParticipantRole role)
     /// Votes no where a rival has voted. A stable name always has the same journal, which takes one vote for a transaction. So this
     /// participant has not voted yes, and the transaction cannot commit. An address proves nothing: two processes may have swapped theirs.
     /// </summary>
-    public void RefuseRivals(TimeSpan now, Effects effects)
+    public void RefuseRivals(TimeSpan now, IRole core, Effects effects)
     {
         foreach (var branch in role.Branches.Where(b => b.Name == role.StableName && RivalIn(b.Transaction) is not null).ToList())
         {
             var transaction = branch.Transaction;
-            role.Receive(now, new RoleAddress(Role.Participant, branch.Name), new Decide(transaction, Decision.Abort), effects);
+            core.Receive(now, new RoleAddress(Role.Participant, branch.Name), new Decide(transaction, Decision.Abort), effects);
             branch.Detail = new VoteDetail(transaction.Participants.IndexOf(branch.Name), AbortCause.Failed, null, 0);
             branch.SendVote(Vote.No, "Two participants of the transaction share a persistence id. The log names them.", effects);
         }

@@ -57,9 +57,6 @@ internal sealed class RoleHost : IRecipient, IRoleHost
 
     public Supervisor Supervisor { get; }
 
-    /// <summary>Called for an outcome that waits for the disk, as soon as the core has produced it.</summary>
-    public Action<IOutcome>? Expect { get; set; }
-
     /// <summary>Null while it is down.</summary>
     public IRole? Core { get; private set; }
 
@@ -223,8 +220,6 @@ internal sealed class RoleHost : IRecipient, IRoleHost
             var effect = driver.Effects.Items[i];
             if (effect.Kind == EffectKind.Save)
                 Group.Saving(this, effect.Snapshot!);
-            else if (effect.Kind == EffectKind.TellWhenDurable)
-                Expect?.Invoke(effect.Outcome!);
         }
 
         driver.Execute();

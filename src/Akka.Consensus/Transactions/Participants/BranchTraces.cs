@@ -18,14 +18,13 @@ internal sealed class BranchTraces(ParticipantRole role, Action<Action> whenDura
 
     private Dictionary<TransactionId, Trace>? _traces;
 
-    /// <summary>Call it when the role has received a prepare, and before the application does.</summary>
-    public void Begin(Prepare prepare)
+    /// <summary>Call it when the role has received a prepare.</summary>
+    public void Begin(TransactionId id)
     {
-        var id = prepare.Transaction.Id;
-        if (prepare.TraceParent is null || !Spans.HasListeners || _traces?.ContainsKey(id) == true)
+        if (!Spans.HasListeners || _traces?.ContainsKey(id) == true)
             return;
-        if (role.Find(id) is not { State: BranchState.Voting } branch
-            || !ActivityContext.TryParse(prepare.TraceParent, traceState: null, isRemote: true, out var caller))
+        if (role.Find(id) is not { State: BranchState.Voting, TraceParent: { } parent } branch
+            || !ActivityContext.TryParse(parent, traceState: null, isRemote: true, out var caller))
             return;
         var trace = new Trace(branch, caller);
         if ((trace.Prepare = Start(trace, "prepare", caller, ActivityKind.Server)) is not null)
@@ -35,6 +34,7 @@ internal sealed class BranchTraces(ParticipantRole role, Action<Action> whenDura
     /// <summary>Makes the application's activities, such as its SQL, part of the trace.</summary>
     public Spans.Scope EnterPrepare(TransactionId id)
     {
+        Begin(id);
         var trace = _traces?.GetValueOrDefault(id);
         if (trace is not null)
             EndWait(trace);

@@ -28,6 +28,9 @@ internal interface IEntityActor<TState>
 
     bool HasDefaultTags { get; }
 
+    /// <inheritdoc cref="OwnEventChecks{TState}.MissingTags"/>
+    string? MissingTags { get; }
+
     bool MayChangeStateInPlace { get; }
 
     bool MayOperationsInterfere { get; }
@@ -49,7 +52,7 @@ internal interface IEntityActor<TState>
 
 /// <summary>Calls the application's code for an entity, so that only a committed operation leaves a trace.</summary>
 internal sealed class EntityCode<TState>(IEntityActor<TState> actor, ParticipantWiring wiring, ParticipantReports reports,
-    OperationAdapters adapters) : IEntityCode<TState>
+    OperationAdapters adapters, ParticipantChecks checks, BranchTraces traces) : IEntityCode<TState>
 {
     // From about this size, the copies take longer than the rest of a transaction.
     private const int ManyElements = 1000;
@@ -67,6 +70,18 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     public bool ChangesInPlace { get; private set; }
 
     public bool MayInterfere => actor.MayOperationsInterfere;
+
+    public IDisposable Enter(PrepareBranch prepare) => traces.EnterPrepare(prepare.Transaction.Id);
+
+    public object Read(PrepareBranch prepare, out string? obstacle)
+    {
+        var operation = checks.Read(prepare, wiring, out obstacle);
+        return obstacle is null && actor.MissingTags is { } mistake ? throw new InvalidOperationException(mistake) : operation;
+    }
+
+    public bool IsFatal(Exception failure) => failure is EntityStateException;
+
+    public void Failed(TransactionId id, Exception failure) => reports.LogRefusal(id, failure);
 
     public Func<object> ReaderOf(Operation operation, object? read = null)
     {

@@ -31,10 +31,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ParticipantTimers _timers = new(Context.System.Scheduler, Context.Self);
-    private readonly ParticipantEffects _effects;
-    private readonly BranchTraces _traces;
+    private readonly ParticipantHost _host;
     private readonly VoteOwners _owners;
-    private readonly ParticipantChecks _checks;
     private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
 
@@ -50,9 +48,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             WallClockOffset = RequestTags.WallClock - Clock.Now,
         };
         Reports = new ParticipantReports(Context, this, Role, _log);
-        _checks = new ParticipantChecks(Context, this, Role, Reports);
+        Checks = new ParticipantChecks(Context, this, Role, Reports);
         _owners = new VoteOwners(Role);
-        _traces = new BranchTraces(Role, WhenDurable);
+        Traces = new BranchTraces(Role, WhenDurable);
         OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings);
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<TestKitSetup>().Value?.MovableJournal is { } shared)
             JournalPluginId = shared;
@@ -64,7 +62,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         {
             GetsCopies = Context.System.Settings.SerializeAllMessages,
         };
-        _effects = new ParticipantEffects(_timers, _owners, OwnJournal, stored => Store(_owners.Sign(stored)), Send, Expect, Tell);
+        _host = new ParticipantHost(Role, OwnRecovery, _owners, Wiring, _timers, Store, Tell);
         if (interval is null)
             SnapshotPluginId = SnapshotStores.None; // the default store fails if it cannot create its folder
     }
@@ -99,7 +97,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private protected ParticipantProblems Problems => Reports.Problems;
 
     /// <summary>Takes the effects of calls of the role, until <see cref="Execute"/>.</summary>
-    private protected Effects Output => _effects.Buffer;
+    private protected Effects Output => _host.Driver.Effects;
 
     private protected ParticipantRecovery OwnRecovery { get; }
 
@@ -107,8 +105,12 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private protected CheckpointWriter Snapshots { get; }
 
-    /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
-    private protected IEnumerable<FinishBranch> Unfinished => _effects.Unfinished;
+    private protected ParticipantChecks Checks { get; }
+
+    private protected BranchTraces Traces { get; }
+
+    /// <summary>Decisions that the application has yet to be told, because their events are not durable.</summary>
+    private protected IEnumerable<FinishBranch> Unfinished => _host.Driver.Untold.OfType<FinishBranch>();
 
     /// <summary>
     /// Prepares an operation so that it can be either committed or undone, whatever happens, and answers with <see cref="CastVote"/>, now
@@ -273,9 +275,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         if (Ignores(packet.Message) || IsTooEarly(packet.Message))
             return;
-        Role.Receive(Clock.Now, packet.From, packet.Message, Output);
-        if (packet.Message is Prepare prepare)
-            _traces.Begin(prepare);
+        _host.Driver.Receive(Clock.Now, packet.From, packet.Message);
+        if (packet.Message is Prepare { TraceParent: not null } prepare)
+            Traces.Begin(prepare.Transaction.Id);
     }
 
     /// <summary>Whether to drop a message, because the participant may have lost what it needs for a true answer.</summary>
@@ -298,9 +300,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Carries out the effects of the role.</summary>
     private protected void Execute()
     {
-        if (!_effects.TryExecute())
+        if (!_host.TryExecute())
             return;
-        _traces.Update();
+        Traces.Update();
         Snapshots.TakeIfDue(Role, OwnJournal);
         if (Role.IsSettled)
             Wiring.Active.Forget(Wiring.Name);
@@ -319,27 +321,20 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             return;
         }
 
-        using var scope = _traces.EnterPrepare(prepare.Transaction.Id);
+        using var scope = Traces.EnterPrepare(prepare.Transaction.Id);
         try
         {
-            if (_checks.CheckEnlistment(prepare.Transaction) is { } mistake)
-                throw new InvalidOperationException(mistake);
-            var operation = Read(prepare.Operation);
-            if (Wiring.OperationChecks.FindUnknownMember(prepare.Operation, operation) is { } unknown)
-                VoteToRetry(prepare.Transaction.Id, unknown);
+            var operation = Checks.Read(prepare, Wiring, out var obstacle);
+            if (obstacle is not null)
+                VoteToRetry(prepare.Transaction.Id, obstacle);
             else
                 Prepare(prepare.Transaction.Id, operation);
         }
-        catch (Exception unfit) when (unfit is not (InvariantException or EntityStateException))
+        catch (Exception unfit) when (unfit is not InvariantException)
         {
             Reports.LogRefusal(prepare.Transaction.Id, unfit);
             Reject(prepare.Transaction.Id, AbortCause.Failed, unfit.Message);
         }
-    }
-
-    /// <summary>Called when a decision is being written to the journal. It is applied when it is durable.</summary>
-    private protected virtual void Expect(FinishBranch finish)
-    {
     }
 
     private protected virtual void Do(FinishBranch finish) => Finish(finish.Transaction.Id, Read(finish.Operation), finish.Decision);
@@ -367,11 +362,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             case ParticipantTimers.Due due when !_timers.TryEnd(due):
                 return true;
             case ParticipantTimers.Due { Message: { } reminder }:
-                Role.Receive(Clock.Now, default, reminder, Output);
+                _host.Driver.Receive(Clock.Now, default, reminder);
                 return true;
             case ParticipantTimers.Due:
-                Role.Tick(Clock.Now, Output);
-                _traces.Tick();
+                _host.Driver.Tick(Clock.Now);
+                Traces.Tick();
                 Wiring.Active.Update(Wiring.Name, Role);
                 return true;
             default:
@@ -390,8 +385,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <returns>Whether the participant may start.</returns>
     private bool CheckState()
     {
-        var ofJournal = _checks.JudgeJournal(Wiring.Settings.IsForDevelopment);
-        var result = OwnRecovery.Complete(ofJournal.And(_checks.JudgeShard()));
+        var ofJournal = Checks.JudgeJournal(Wiring.Settings.IsForDevelopment);
+        var result = OwnRecovery.Complete(ofJournal.And(Checks.JudgeShard()));
         if (result.Problem is not null)
         {
             Reports.ReportState(result);
@@ -431,9 +426,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             Reports.RunHook(nameof(Recovered), () => Recovered(known));
         else
             Recovered(known); // it restores the resource, without which no decision can be carried out
-        Role.Start(Clock.Now, Output);
+        _host.Driver.Start(Clock.Now);
         if (_isOneJournal) // otherwise only the rival can undo what it has prepared
-            _owners.RefuseRivals(Clock.Now, Output);
+            _owners.RefuseRivals(Clock.Now, OwnRecovery.Core, Output);
         Execute();
     }
 
@@ -453,16 +448,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             OnVoteLost(lost.Id);
     }
 
-    private void Send(RoleAddress to, IMessage message)
-    {
-        var about = message is Waiting waiting ? Role.Find(waiting.Id)?.Transaction : (message as ITransactionMessage)?.Transaction;
-        var name = about is not null ? Role.NameIn(about) : message is IReply ? Role.StableName : null;
-        Wiring.Send(name ?? Wiring.Name, to, message);
-    }
-
     private void Complete(FinishBranch finish)
     {
-        using var scope = _traces.EnterFinish(finish.Transaction.Id);
+        using var scope = Traces.EnterFinish(finish.Transaction.Id);
         try
         {
             Do(finish);
@@ -477,7 +465,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         _timers.CancelAll();
         _lease?.Stop();
-        _traces.EndAll();
+        Traces.EndAll();
         Wiring.Active.Forget(Wiring.Name);
     }
 

@@ -42,11 +42,19 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         return result;
     }
 
-    /// <returns>Why the participant must vote no; null if it need not.</returns>
-    public string? CheckEnlistment(Transaction transaction) => role.StableName is { } name && role.NameIn(transaction) != name
-        ? $"The transaction has enlisted {MovableParticipants.RouteOf(name)} by an actor path, so its decision would be lost if the "
-            + "actor moved. Use EnlistEntity or EnlistSingleton."
-        : null;
+    /// <inheritdoc cref="IEntityCode{TState}.Read"/>
+    public object Read(PrepareBranch prepare, ParticipantWiring wiring, out string? obstacle)
+    {
+        if (role.StableName is { } name && role.NameIn(prepare.Transaction) != name)
+        {
+            throw new InvalidOperationException($"The transaction has enlisted {MovableParticipants.RouteOf(name)} by an actor path, so "
+                + "its decision would be lost if the actor moved. Use EnlistEntity or EnlistSingleton.");
+        }
+
+        var operation = wiring.Read(prepare.Operation);
+        obstacle = wiring.OperationChecks.FindUnknownMember(prepare.Operation, operation);
+        return operation;
+    }
 
     private static bool IsSqliteInMemory(string connection) => connection.Split(';', '?', '&')
         .Select(part => part.Replace(" ", "", StringComparison.Ordinal).ToUpperInvariant())

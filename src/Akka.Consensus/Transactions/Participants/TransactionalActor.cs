@@ -56,7 +56,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         : base(isOneJournal: true)
     {
         var adapters = new OperationAdapters(this, (ExtendedActorSystem)Context.System, Extension, Problems);
-        var code = new EntityCode<TState>(this, Wiring, Reports, adapters);
+        var code = new EntityCode<TState>(this, Wiring, Reports, adapters, Checks, Traces);
         var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
         _core = new EntityCore<TState>(Role, code, initial);
         _ownEvents = new OwnEventChecks<TState>(this, code, adapters, Problems);
@@ -141,6 +141,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     bool IEntityActor<TState>.HasDefaultTags => ReferenceEquals(EventTags, DefaultTags);
 
     bool IEntityActor<TState>.IsInSnapshot => OwnRecovery.IsInSnapshot;
+
+    string? IEntityActor<TState>.MissingTags => _ownEvents.MissingTags;
 
     bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
 
@@ -337,12 +339,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     }
 
     /// <inheritdoc/>
-    protected sealed override void Prepare(TransactionId id, object operation)
-    {
-        if (_ownEvents.MissingTags is { } mistake)
-            throw new InvalidOperationException(mistake);
-        _core.Prepare(Clock.Now, id, operation, Output);
-    }
+    protected sealed override void Prepare(TransactionId id, object operation) =>
+        throw new NotSupportedException($"{GetType().Name} votes in {nameof(Check)}.");
 
     /// <summary>Makes a durable decision visible in <see cref="State"/>, and releases its keys.</summary>
     protected sealed override void Finish(TransactionId id, object operation, Decision decision) => _core.Written(id);
@@ -374,8 +372,6 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         Reports.ReportSilence($"refuses transactions. {ParticipantRecovery.RollbackRemedy}");
         return true;
     }
-
-    private protected sealed override void Expect(FinishBranch finish) => _core.Expect(finish);
 
     private protected sealed override void Do(FinishBranch finish)
     {

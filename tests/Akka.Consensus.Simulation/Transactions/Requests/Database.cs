@@ -16,6 +16,13 @@ internal sealed class Database(RoleHost host, Prng random, long workMax) : Resou
 
     public override IReadOnlyList<(string Key, TransactionId Writer)> Writes => _rows.Items;
 
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
+    {
+        if (role == Host && outcome is PrepareBranch prepare)
+            Prepare(prepare.Transaction.Id, Access.Of(prepare.Operation));
+        base.OnOutcome(role, outcome);
+    }
+
     protected override void Recover(ParticipantRole core)
     {
         Host.Disk.Fence(); // the actor stores an event before it rolls anything back
@@ -23,7 +30,7 @@ internal sealed class Database(RoleHost host, Prng random, long workMax) : Resou
             Close(id);
     }
 
-    protected override void Prepare(TransactionId id, Access access) => Later((core, _, _) =>
+    private void Prepare(TransactionId id, Access access) => Later((core, _, _) =>
     {
         if (core.Find(id) is not { State: BranchState.Voting })
             return;

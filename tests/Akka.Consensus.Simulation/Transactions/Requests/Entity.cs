@@ -25,6 +25,31 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
     /// <summary>The commands that have run in all instances, by their ids.</summary>
     public Dictionary<string, TransactionCall> CommandHistory { get; } = [];
 
+    /// <summary>The core of the next instance.</summary>
+    public IRole NewCore(ParticipantRole role)
+    {
+        _entity = cores.NewEntity(role, this);
+        Commands = new EntityCommands(Host, _entity, cores.NewCommands(role, _entity, plan.CommandTimeout), CommandHistory);
+        return new Instance(_entity);
+    }
+
+    public IDisposable Enter(PrepareBranch prepare)
+    {
+        var (id, access) = (prepare.Transaction.Id, Access.Of(prepare.Operation));
+        _obstacle = RequestProbe.KeyWasHeld;
+        return new Examination(this, id, Commands.IsWaiting ? Commands.Pending.First().Id : FindOlder(_entity.Role, id, access)?.Value);
+    }
+
+    public object Read(PrepareBranch prepare, out string? obstacle)
+    {
+        obstacle = null;
+        return Access.Of(prepare.Operation);
+    }
+
+    public bool IsFatal(Exception failure) => true;
+
+    public void Failed(TransactionId id, Exception failure) => throw failure;
+
     public Func<object> ReaderOf(Operation operation, object? read = null) => () => Access.Of(operation);
 
     public IReadOnlyList<string> KeysOf(object operation) => ((Access)operation).Keys;
@@ -60,8 +85,6 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
 
     protected override void Recover(ParticipantRole core)
     {
-        _entity = cores.NewEntity(core, this);
-        Commands = new EntityCommands(Host, _entity, cores.NewCommands(core, _entity, plan.CommandTimeout), CommandHistory);
         var events = Host.Disk.Durable.ToList();
         foreach (var stored in events.Skip(events.FindLastIndex(each => each is ParticipantCheckpoint)))
         {
@@ -73,24 +96,8 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
                 _entity.Recover(stored);
         }
 
-        _entity.Start();
-        Host.Expect = outcome =>
-        {
-            if (outcome is FinishBranch finish)
-                _entity.Expect(finish);
-        };
+        _entity.EndRecovery();
     }
-
-    protected override void Prepare(TransactionId id, Access access) => Host.Call<ParticipantRole>((core, now, effects) =>
-    {
-        var older = Commands.IsWaiting ? Commands.Pending.First().Id : FindOlder(core, id, access)?.Value;
-        _obstacle = RequestProbe.KeyWasHeld;
-        _entity.Prepare(now, id, access, effects);
-        if (_obstacle is { } probe)
-            World.Probes.Hit(probe);
-        else if (older is not null && core.Find(id) is { IsInDoubt: true })
-            World.Violate(RequestOracles.OldestFirst, $"{id} passes the older {older} at {Host.Name}");
-    });
 
     protected override void Finish(TransactionId id, Decision decision)
     {
@@ -101,6 +108,35 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
     private static TransactionId? FindOlder(ParticipantRole core, TransactionId id, Access access) => core.Queue.Claims
         .Where(claim => claim.Branch.Request!.Timestamp < (core.Find(id)?.Request?.Timestamp ?? long.MaxValue))
         .FirstOrDefault(older => (older.IsWrite || access.IsWrite) && older.Keys.Any(access.Keys.Contains))?.Branch.Transaction.Id;
+
+    /// <summary>Like the actor, the entity reads its journal itself, from the last checkpoint.</summary>
+    internal sealed class Instance(EntityCore<WriteHistory> core) : IRole
+    {
+        public ParticipantRole Role => core.Role;
+
+        public Pace Pace => core.Pace;
+
+        public void Recover(IEvent stored)
+        {
+        }
+
+        public void Start(TimeSpan now, Effects effects) => core.Start(now, effects);
+
+        public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => core.Receive(now, from, message, effects);
+
+        public void Tick(TimeSpan now, Effects effects) => core.Tick(now, effects);
+    }
+
+    private sealed class Examination(Entity entity, TransactionId id, string? older) : IDisposable
+    {
+        public void Dispose()
+        {
+            if (entity._obstacle is { } probe)
+                entity.World.Probes.Hit(probe);
+            else if (older is not null && entity._entity.Role.Find(id) is { IsInDoubt: true })
+                entity.World.Violate(RequestOracles.OldestFirst, $"{id} passes the older {older} at {entity.Host.Name}");
+        }
+    }
 
     private sealed class Trial(Entity entity, WriteHistory state, int interference) : ITrial<WriteHistory>
     {

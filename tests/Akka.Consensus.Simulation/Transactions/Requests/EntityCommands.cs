@@ -46,7 +46,7 @@ internal sealed class EntityCommands(RoleHost host, EntityCore<WriteHistory> ent
         {
             _isScheduled = false;
             if (host.Incarnation == _incarnation && HasWork)
-                host.Call<ParticipantRole>((_, now, effects) => Step(now, effects));
+                host.Call<IRole>((_, now, effects) => Step(now, effects));
         }));
     }
 

@@ -53,6 +53,6 @@ internal static class EntityMutants
     private sealed class Misreading(ParticipantRole role, IEntityCode<WriteHistory> code, Func<IEvent, IEvent> misread)
         : Unchecked(role, code)
     {
-        public override void Recover(IEvent stored) => base.Recover(misread(stored));
+        protected override void Replay(IEvent stored) => base.Replay(misread(stored));
     }
 }

@@ -28,12 +28,12 @@ internal static class ExpiryMutants
         return new(bug, request => new RequestsRun(request, cores).Run(request.Seed), Seeds: 500, oracle);
     }
 
-    private sealed class Unreminded(string name, CommitSettings settings) : ParticipantRole(name, settings, isOneJournal: true), IRole
+    private sealed class Unreminded(string name, CommitSettings settings) : ParticipantRole(name, settings, isOneJournal: true)
     {
-        void IRole.Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+        public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
         {
             if (message is not ExpiryDue)
-                Receive(now, from, message, effects);
+                base.Receive(now, from, message, effects);
         }
     }
 

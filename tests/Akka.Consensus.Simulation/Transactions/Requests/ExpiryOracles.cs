@@ -69,7 +69,7 @@ internal sealed class ExpiryOracles(Shop shop) : Observer
     {
         foreach (var entity in _entities)
         {
-            if ((entity.Core as ParticipantRole)?.CreateCheckpoint() is not { } kept)
+            if (entity.Participant?.CreateCheckpoint() is not { } kept)
             {
                 yield return $"{entity.Name} is down";
                 continue;

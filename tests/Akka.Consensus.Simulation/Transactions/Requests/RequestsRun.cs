@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Simulation.Faults;
@@ -46,7 +47,7 @@ internal sealed class RequestsRun
         _shop.Bank.Group.Observers.Add(expiry);
         _shop.Clients.ForEach(client => Repeat(Commit.ThinkMax, () => Submit(client)));
         _shop.Resources.ForEach(resource => Repeat(4 * Schedule.Second,
-            () => resource.Host.Call<ParticipantRole>((core, _, effects) => effects.Persist(resource.CheckpointOf(core)))));
+            () => resource.Host.Call<IRole>((_, _, effects) => effects.Persist(resource.CheckpointOf(resource.Host.Participant!)))));
         Repeat(4 * Schedule.Second, ReportFalseFault);
         foreach (var entity in _shop.Resources.OfType<Entity>().Where(_ => _plan.CommandPause > 0))
             Repeat(_plan.CommandPause, () => SubmitCommand(entity));
@@ -80,7 +81,7 @@ internal sealed class RequestsRun
         _shop.Oracles.CheckHistory(_shop.Resources);
     }
 
-    private IEnumerable<string> Remains(RoleHost host) => host.Core is not ParticipantRole core ? [$"{host.Name} is down"]
+    private IEnumerable<string> Remains(RoleHost host) => host.Participant is not { } core ? [$"{host.Name} is down"]
         : core.Branches.Concat(core.Queue.Claims.Select(claim => claim.Branch))
             .Select(branch => $"{host.Name} is {branch.State} in {branch.Transaction.Id}")
             .Concat(AllKeys.Where(key => core.Keys.HolderOf($"{key}") is not null).Select(key => $"{host.Name} holds {key}"));

@@ -20,22 +20,18 @@ internal abstract class Resource(RoleHost host, Prng random) : Observer
     public sealed override void Recovered(RoleHost role)
     {
         if (role == host)
-            Recover((ParticipantRole)role.Core!);
+            Recover(role.Participant!);
     }
 
     public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
-        if (role == host && outcome is PrepareBranch prepare)
-            Prepare(prepare.Transaction.Id, Access.Of(prepare.Operation));
-        else if (role == host && outcome is FinishBranch finish)
+        if (role == host && outcome is FinishBranch finish)
             Finish(finish.Transaction.Id, finish.Decision);
     }
 
     public virtual ParticipantCheckpoint CheckpointOf(ParticipantRole core) => core.CreateCheckpoint();
 
     protected abstract void Recover(ParticipantRole core);
-
-    protected abstract void Prepare(TransactionId id, Access access);
 
     protected abstract void Finish(TransactionId id, Decision decision);
 }

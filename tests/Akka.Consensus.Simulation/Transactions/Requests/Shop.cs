@@ -17,10 +17,17 @@ internal sealed class Shop
         foreach (var (index, name) in commit.ParticipantNames.Index())
         {
             var isEntity = index >= plan.Databases;
+            Entity? entity = null;
             var host = Bank.Group.Add(commit.AreShared ? world.Nodes[index % commit.Nodes] : world.AddNode(name),
-                new RoleAddress(Role.Participant, name), () => cores.NewParticipant(name, commit.Settings, isEntity), _ => { });
-            Resources.Add(isEntity ? new Entity(host, Random, plan, cores) : new Database(host, Random, commit.WorkMax));
+                new RoleAddress(Role.Participant, name), NewCore, _ => { });
+            Resources.Add(isEntity ? entity = new Entity(host, Random, plan, cores) : new Database(host, Random, commit.WorkMax));
             Bank.Group.Observers.AddFacts(Resources[^1]);
+
+            IRole NewCore()
+            {
+                var role = cores.NewParticipant(name, commit.Settings, isEntity);
+                return entity?.NewCore(role) ?? role;
+            }
         }
 
         Bank.Group.Observers.AddFacts(Oracles);

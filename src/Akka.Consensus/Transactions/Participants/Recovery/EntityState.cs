@@ -11,6 +11,8 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
     /// <summary>The first event for which the application has no code.</summary>
     public Type? IgnoredEvent { get; set; }
 
+    public IRole Core => core;
+
     public bool AppliesFormerEvents => actor.AppliesFormerEvents;
 
     public bool KeepsEvents => actor.KeepsEvents;
@@ -45,7 +47,7 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
     public (RecoveryResult Reading, string? Damage) Complete()
     {
         code.Replay = null;
-        core.Start();
+        core.EndRecovery();
         var ignored = IgnoredEvent is null ? adapters.Problem : DescribeIgnored(IgnoredEvent);
         var unknown = code.UnknownMember ?? verifier.UnknownMember;
         var reading = ignored is not null ? RecoveryResult.Doubtful(ignored)

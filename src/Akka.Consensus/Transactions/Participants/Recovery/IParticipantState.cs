@@ -18,6 +18,9 @@ internal interface IParticipantState
 /// <summary>The data that transactions change. Its journal may also have the application's own events and snapshots.</summary>
 internal interface IEntityState : IParticipantState
 {
+    /// <summary>Contains the role, and passes each recovered event on to it.</summary>
+    IRole Core { get; }
+
     /// <summary>Whether a replay of the application's events loses nothing.</summary>
     bool AppliesFormerEvents { get; }
 

@@ -48,6 +48,9 @@ internal sealed class ParticipantRecovery
     /// <summary>A subclass sets it in its constructor; null if the journal has only votes.</summary>
     public IParticipantState? State { get; set; }
 
+    /// <summary>The core that takes the participant's messages.</summary>
+    public IRole Core => Entity?.Core ?? _role;
+
     /// <summary>What it may do now. A conversion ends while it runs, and whether it keeps its events may depend on its state.</summary>
     public RecoveryResult Result => IsConverting ? _result.And(RecoveryResult.Converting)
         : Entity?.KeepsEvents == true ? _result.And(RecoveryResult.KeepsEvents)
@@ -178,7 +181,8 @@ internal sealed class ParticipantRecovery
     private void RecoverVotes(IEvent stored)
     {
         _owners.Recover(stored);
-        _role.Recover(stored);
+        if (Entity is null)
+            _role.Recover(stored);
     }
 
     /// <summary>
