@@ -51,6 +51,27 @@ internal abstract class Branch(string name, Transaction transaction, Operation o
     /// <inheritdoc cref="Prepare.Reserves"/>
     public PaxosCommit.AcceptorSet Reserves { get; set; }
 
+    /// <inheritdoc cref="Prepare.IsBatched"/>
+    public bool IsBatched { get; set; }
+
+    /// <summary>Whether its vote may be stacked on another, and others on it.</summary>
+    public bool MayStack { get; set; }
+
+    /// <inheritdoc cref="Voted.HoldsReads"/>
+    public bool HoldsReads { get; set; }
+
+    /// <summary>The undecided votes that are stacked on each other with this one, from the bottom; null if there are none.</summary>
+    public List<Branch>? Chain { get; set; }
+
+    /// <summary>The undecided transaction on which the vote is stacked; null for none.</summary>
+    public Branch? Below => Chain?.IndexOf(this) is > 0 and var index ? Chain[index - 1] : null;
+
+    /// <summary>Whether the commit has arrived before that of the predecessor.</summary>
+    public bool IsCommitEarly { get; set; }
+
+    /// <summary>The last wound that was passed down to it.</summary>
+    public (TimeSpan At, long Timestamp)? LastWound { get; set; }
+
     /// <inheritdoc cref="Run.TraceParent"/>
     public string? TraceParent { get; set; }
 
@@ -124,7 +145,8 @@ internal abstract class Branch(string name, Transaction transaction, Operation o
 
     /// <summary>Sends the vote.</summary>
     public virtual void SendVote(Vote vote, string? reason, Effects effects) =>
-        effects.SendWhenDurable(Coordinator, new Voted(transaction, vote, reason, Detail));
+        effects.SendWhenDurable(Coordinator,
+            new Voted(transaction, vote, reason, Detail) { After = Below?.Transaction, HoldsReads = HoldsReads });
 
     /// <summary>Acknowledges that the decision was carried out.</summary>
     public void SendAcknowledgement(Effects effects)

@@ -57,10 +57,13 @@ internal sealed class BranchTable
 
     public void TrimExcess() => _ended.TrimExcess();
 
-    /// <summary>Transactions without a vote are not part of it.</summary>
+    /// <summary>Transactions without a vote are not part of it. A stacked vote follows its predecessor.</summary>
     public ParticipantCheckpoint CreateCheckpoint() => new(
-        [.. Open.Where(b => b.State != BranchState.Voting)
-            .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly, b.Request, b.Detail?.Result))],
+        [.. Open.Where(b => b.State != BranchState.Voting).OrderBy(b => b.Chain?.IndexOf(b) ?? 0)
+            .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly, b.Request, b.Detail?.Result)
+            {
+                After = b.Below?.Transaction.Id,
+            })],
         [.. _ended.Items], [.. _left.Items], _forgotten.Items);
 
     /// <summary>Replaces the outcomes by those of a checkpoint, and removes all branches.</summary>

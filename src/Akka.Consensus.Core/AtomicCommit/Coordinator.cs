@@ -15,7 +15,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 
     // For each participant that has said Preparing: since when it owes the response to a later prepare; null if it owes none.
     private readonly Dictionary<string, TimeSpan?> _silentSince = [];
-    private PaxosCommit.AcceptorSet _reserves;
     private bool _hasPrepared;
     private TimeSpan _sentAt;
     private TimeSpan _answerAt;
@@ -33,7 +32,10 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     public string? Reason => Decision == AtomicCommit.Decision.Abort ? _reason : null;
 
     /// <inheritdoc cref="Run.Request"/>
-    public RequestTag? Request { private get; set; }
+    public RequestTag? Request { get; set; }
+
+    /// <inheritdoc cref="Prepare.MayStack"/>
+    public bool MayStack { private get; set; }
 
     /// <inheritdoc cref="Run.MaxSilence"/>
     public TimeSpan MaxSilence { private get; set; }
@@ -90,7 +92,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     public bool IsCollecting(TimeSpan now) => Decision is null && Operations.Count > 0 && now < Deadline;
 
     /// <summary>Whether the client's answer still waits for the participants, so that its next request sees the outcome there.</summary>
-    public bool DelaysAnswer(TimeSpan now) => Operations.Count > 0 && _unacknowledged.Count > 0 && now < _answerAt;
+    public virtual bool DelaysAnswer(TimeSpan now) => Operations.Count > 0 && _unacknowledged.Count > 0 && now < _answerAt;
 
     /// <summary>Begins the transaction.</summary>
     public virtual void Begin(TimeSpan now, IReadOnlyList<Operation> operations, TimeSpan timeout, Effects effects)
@@ -205,6 +207,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
                 Release([from.Name], effects);
                 break;
             case NeedDecision or Voted or ThreePhase.PreCommitAcknowledged when from.Role != Role.CommitAcceptor:
+            case PaxosCommit.NeedPredecessor:
                 effects.SendWhenDurable(from, new Decide(transaction, decision));
                 break;
         }
@@ -277,10 +280,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     }
 
     /// <summary>Asks those participants to prepare that have not voted, once the beginning of the transaction is durable.</summary>
-    protected void SendPrepare(TimeSpan now, IReadOnlyCollection<string> awaited, Effects effects,
-        PaxosCommit.AcceptorSet reserves = default)
+    protected void SendPrepare(TimeSpan now, IReadOnlyCollection<string> awaited, Effects effects)
     {
-        (var isRepeat, _hasPrepared, _reserves) = (_hasPrepared, true, reserves);
+        (var isRepeat, _hasPrepared) = (_hasPrepared, true);
 
         // In Paxos Commit, no vote shows until all are cast. It is useless to ask the others again while one participant is down.
         if (isRepeat && Backoff?.FindUnresponsive(now, awaited) is { } unresponsive)
@@ -309,7 +311,8 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         var participant = transaction.Participants[index];
         effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[index], Request)
         {
-            Reserves = _reserves,
+            IsBatched = this is PaxosCommit.BatchingCoordinator,
+            MayStack = MayStack,
             Forgotten = Forgets?.Take(participant) ?? [],
             TraceParent = TraceParent,
         });

@@ -20,7 +20,7 @@ internal partial class CoordinatorRole
         if (!_isLeaving)
             HandOverAll(now);
         _isLeaving = true;
-        return HandOver.IsComplete(now, _membership) && _forgets.IsEmpty;
+        return HandOver.IsComplete(now, _membership) && _forgets.IsEmpty && _batches.IsIdle;
     }
 
     private void HandOverAll(TimeSpan now)

@@ -32,11 +32,11 @@ internal partial class CoordinatorRole
 
     private void AnswerFromOutcome(RoleAddress from, ITransactionMessage message, TransactionResult ended, Effects effects)
     {
-        if (from.Role == Role.CommitAcceptor)
+        if (from.Role == Role.CommitAcceptor && message is not PaxosCommit.NeedPredecessor)
             ReleaseVotes(from, message, ended, effects);
         else if (message is Acknowledged)
             effects.SendWhenDurable(from, new Forget(ended.Id));
-        else if (message is Voted or NeedDecision)
+        else if (message is Voted or NeedDecision or PaxosCommit.NeedPredecessor)
             effects.SendWhenDurable(from, new Decide(message.Transaction, ended.Decision));
     }
 
@@ -77,12 +77,13 @@ internal partial class CoordinatorRole
     /// <summary>Takes over a transaction of Paxos Commit, which any node can finish.</summary>
     private void Adopt(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
     {
-        var room = from.Role == Role.CommitAcceptor ? RoomForLeftovers : settings.MaxActive;
-        if (message is not (NeedDecision or Acknowledged) || Load >= room || _active.ContainsKey(message.Transaction.Id))
+        var isLeftover = from.Role == Role.CommitAcceptor && message is NeedDecision;
+        if (message is not (NeedDecision or Acknowledged or PaxosCommit.NeedPredecessor)
+            || Load >= (isLeftover ? RoomForLeftovers : settings.MaxActive) || _active.ContainsKey(message.Transaction.Id))
             return;
 
         // Unlike a participant, an acceptor has not found the coordinator silent. It may still be waiting for votes.
-        var asksFirst = from.Role == Role.CommitAcceptor && message.Transaction.Coordinator != self;
+        var asksFirst = isLeftover && message.Transaction.Coordinator != self;
         var coordinator = Add(message.Transaction);
         coordinator.IsObserving = asksFirst;
         coordinator.Begin(now, [], asksFirst ? settings.ResponseTimeout : TimeSpan.Zero, effects);

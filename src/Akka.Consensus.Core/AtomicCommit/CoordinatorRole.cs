@@ -28,7 +28,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     private readonly SortedDictionary<TransactionId, Coordinator> _active = [];
     private readonly OutcomeWaiters _waiters = new(settings);
     private readonly ManualResolution _manual = new(self, settings, state);
-    private readonly PaxosCommit.FastestQuorum _fastest = new(settings);
+    private readonly PaxosCommit.VoteBatcher _batches = new(self, settings);
     private readonly DeferredForgets _forgets = new(settings);
     private Membership _membership = Membership.Founded(voters);
     private bool _isAdmitted;
@@ -41,6 +41,9 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
 
     /// <summary>Paces the repeats to each participant.</summary>
     public ParticipantBackoff ParticipantBackoff { get; init; } = new(settings);
+
+    /// <summary>Whether all members of the cluster can read stacked votes.</summary>
+    public bool MayStack { get; set; }
 
     /// <summary>The stored state.</summary>
     public CoordinatorState State => state;
@@ -58,7 +61,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         GetVotingStatus(effects);
     }
 
-    public Pace Pace => _isAdmitted && _active.Count == 0 && _waiters.Count == 0 && _forgets.IsEmpty ? Pace.Idle : Pace.Busy;
+    public Pace Pace =>
+        _isAdmitted && _active.Count == 0 && _waiters.Count == 0 && _forgets.IsEmpty && _batches.IsIdle ? Pace.Idle : Pace.Busy;
 
     public void Tick(TimeSpan now, Effects effects)
     {
@@ -83,6 +87,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         }
 
         ParticipantBackoff.Tick(now, effects);
+        _batches.Tick(now, HasCommitted, effects);
     }
 
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
@@ -120,6 +125,9 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         },
     };
 
+    protected virtual Coordinator NewBatching(Transaction transaction, PaxosCommit.VoteBatcher batches) =>
+        new PaxosCommit.BatchingCoordinator(transaction, settings, state.NextBallot, Backoff, batches);
+
     /// <summary>Creates the resolver that finds out the outcome of a two-phase or three-phase commit for a client.</summary>
     protected virtual Resolver NewResolver(Transaction transaction) => new(self, transaction, settings);
 
@@ -142,6 +150,12 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         {
             case TakeSerial { IsSound: true } take when IsServing:
                 OnTakeSerial(take, effects);
+                break;
+            case PaxosCommit.BatchDue:
+                _batches.Send(now, HasCommitted, effects);
+                break;
+            case PaxosCommit.BatchStored stored when from.Role == Role.CommitAcceptor:
+                OnBatchStored(now, from.Node, stored, effects);
                 break;
             case GetReceipt { IsSound: true } get:
                 effects.Send(new RoleAddress(Role.Participant, get.Participant), get.ToQuery());
@@ -205,8 +219,26 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     {
         if (message is Waiting waiting)
             return _active.GetValueOrDefault(waiting.Id);
-        return PaxosCommit.VoteValue.NameIn(message) is { } name && _active.TryGetValue(PaxosCommit.VoteValue.IdIn(name), out var active)
-            && PaxosCommit.VoteValue.NameOf(active.Transaction) == name ? active : null;
+        return PaxosCommit.VoteValue.NameIn(message) is { } name ? Named(name) : null;
+    }
+
+    private Coordinator? Named(string name) =>
+        _active.TryGetValue(PaxosCommit.VoteValue.IdIn(name), out var active) && active.Transaction.GetUniqueName() == name ? active : null;
+
+    private bool HasCommitted(Transaction transaction) =>
+        (Named(transaction.GetUniqueName())?.Decision ?? state.Find(transaction)?.Decision) == Decision.Commit;
+
+    private void OnBatchStored(TimeSpan now, NodeId acceptor, PaxosCommit.BatchStored stored, Effects effects)
+    {
+        foreach (var leader in stored.Prepared.Select(Named).OfType<PaxosCommit.BatchingCoordinator>())
+        {
+            leader.OnAccepted(now, acceptor, HasCommitted, effects);
+            CompleteIfDecided(now, leader, effects);
+        }
+
+        foreach (var leader in stored.Begun.Select(Named).OfType<PaxosCommit.BatchingCoordinator>())
+            leader.OnRegistered(now, acceptor, effects);
+        _batches.OnStored(now, acceptor, stored.Number, effects);
     }
 
     /// <summary>
@@ -246,12 +278,12 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             return;
         }
 
-        var coordinator = Add(run.Transaction);
+        var isBatched = run is { Request: not null, Transaction.Protocol: CommitProtocol.PaxosCommit } && _membership.Level >= Versions.Sixth;
+        var coordinator = Add(isBatched ? NewBatching(run.Transaction, _batches) : NewCoordinator(run.Transaction));
         if (run.Request is not null)
         {
             (coordinator.Request, coordinator.MaxSilence, coordinator.Forgets) = (run.Request, run.MaxSilence, _forgets);
-            coordinator.TraceParent = run.TraceParent;
-            (coordinator as PaxosCommit.Coordinator)?.Prefer(now, _fastest);
+            (coordinator.TraceParent, coordinator.MayStack) = (run.TraceParent, isBatched && MayStack);
         }
 
         Await(now, run, coordinator, effects);
@@ -340,11 +372,12 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         OnUnknown(now, from, message, effects);
     }
 
-    private Coordinator Add(Transaction transaction)
+    private Coordinator Add(Transaction transaction) => Add(NewCoordinator(transaction));
+
+    private Coordinator Add(Coordinator coordinator)
     {
-        var coordinator = NewCoordinator(transaction);
         coordinator.Backoff = ParticipantBackoff;
-        _active[transaction.Id] = coordinator;
+        _active[coordinator.Transaction.Id] = coordinator;
         return coordinator;
     }
 

@@ -64,6 +64,9 @@ internal sealed record Prepared(Transaction Transaction, Operation Operation, bo
 
     /// <summary>The name under which the participant has voted; null in events of releases up to 0.6.</summary>
     public string? Owner { get; init; }
+
+    /// <summary>The transaction on which the vote is stacked; null for none.</summary>
+    public TransactionId? After { get; init; }
 }
 
 /// <summary>In three-phase commit: a participant knows that all have voted yes.</summary>
@@ -136,6 +139,9 @@ internal sealed record BranchSnapshot(Transaction Transaction, Operation Operati
 {
     /// <inheritdoc cref="Prepared.Owner"/>
     public string? Owner { get; init; }
+
+    /// <inheritdoc cref="Prepared.After"/>
+    public TransactionId? After { get; init; }
 }
 
 /// <summary>A checkpoint of a participant's state. Replaces all earlier events.</summary>

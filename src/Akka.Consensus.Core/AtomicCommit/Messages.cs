@@ -123,8 +123,14 @@ internal interface ITransactionMessage : IMessage
 /// <summary>Asks a participant to prepare its operation, so that it can still be undone, and to vote.</summary>
 internal sealed record Prepare(Transaction Transaction, Operation Operation, RequestTag? Request = null) : ITransactionMessage
 {
-    /// <summary>The acceptors that need only a repeated vote of an attempt.</summary>
+    /// <summary>The acceptors that need only a repeated vote. Only a coordinator of release 1.0 names any.</summary>
     public PaxosCommit.AcceptorSet Reserves { get; init; }
+
+    /// <summary>Whether the coordinator takes the vote of Paxos Commit to the acceptors, in a batch.</summary>
+    public bool IsBatched { get; init; }
+
+    /// <summary>Whether every process that may recover the participant can read a stacked vote.</summary>
+    public bool MayStack { get; init; }
 
     /// <summary>Stands for a <see cref="Forget"/> of each of these earlier attempts.</summary>
     public IReadOnlyList<TransactionId> Forgotten { get; init; } = [];
@@ -138,7 +144,14 @@ internal sealed record Prepare(Transaction Transaction, Operation Operation, Req
 /// <param name="Vote">The vote.</param>
 /// <param name="Reason">The reason for a no.</param>
 /// <param name="Detail">For the client; null if there is nothing to tell.</param>
-internal sealed record Voted(Transaction Transaction, Vote Vote, string? Reason, VoteDetail? Detail = null) : ITransactionMessage;
+internal sealed record Voted(Transaction Transaction, Vote Vote, string? Reason, VoteDetail? Detail = null) : ITransactionMessage
+{
+    /// <summary>Unless null, the vote is stacked: it is a yes only if this transaction commits.</summary>
+    public Transaction? After { get; init; }
+
+    /// <summary>Whether the client may be answered before this participant has stored the commit.</summary>
+    public bool HoldsReads { get; init; }
+}
 
 /// <summary>The decision, which is final.</summary>
 internal sealed record Decide(Transaction Transaction, Decision Decision) : ITransactionMessage

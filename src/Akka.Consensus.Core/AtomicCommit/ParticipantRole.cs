@@ -40,7 +40,10 @@ internal class ParticipantRole : IRole
         _forgets = new UnstoredForgets(settings);
         _expiry = isOneJournal ? new Expiry(_table, _history, settings) : null;
         Receipts = new Receipts(settings);
+        Chains = new VoteChains(settings);
     }
+
+    public CommitSettings Settings => _settings;
 
     /// <summary>The keys that the application holds for its votes.</summary>
     public HeldKeys Keys { get; } = new();
@@ -50,6 +53,9 @@ internal class ParticipantRole : IRole
 
     /// <summary>The attempts that have reached the application.</summary>
     public ActiveAttempts Attempts { get; init; } = new();
+
+    /// <summary>The rules of stacked votes.</summary>
+    public VoteChains Chains { get; init; }
 
     /// <summary>The outcomes of recent requests.</summary>
     public Receipts Receipts { get; init; }
@@ -101,7 +107,7 @@ internal class ParticipantRole : IRole
                     _table.Remove(id);
                 var yes = Add(prepared.Transaction, prepared.Operation);
                 (yes.State, yes.IsReadOnly) = (BranchState.Prepared, prepared.IsReadOnly);
-                RestoreRequest(yes, prepared.Request, prepared.Result);
+                RestoreRequest(yes, prepared.Request, prepared.Result, prepared.After);
                 break;
             case PreCommitted preCommitted when Find(preCommitted.Id) is { } branch:
                 branch.State = BranchState.PreCommitted;
@@ -189,7 +195,7 @@ internal class ParticipantRole : IRole
                 branch.HeardAt = now;
                 break;
             case Wound wound:
-                _scheduler.OnWound(now, _table.BranchOf(wound.Transaction), effects);
+                _scheduler.OnWound(now, _table.BranchOf(wound.Transaction), wound.Timestamp, effects);
                 break;
             case WoundsDue:
                 _scheduler.SendWounds(now, effects);
@@ -230,6 +236,9 @@ internal class ParticipantRole : IRole
     /// <inheritdoc cref="AttemptScheduler.AwaitOthers"/>
     public void AwaitOthers(TimeSpan now, TransactionId id, string reason, Effects effects) =>
         _scheduler.AwaitOthers(now, id, reason, effects);
+
+    /// <inheritdoc cref="AttemptScheduler.Unstack"/>
+    public void Unstack(TimeSpan now, KeyClaim claim, Effects effects) => _scheduler.Unstack(now, claim, effects);
 
     /// <summary>No further transaction gets keys until <see cref="ResumeVotes"/>.</summary>
     public void PauseVotes() => _scheduler.IsPaused = true;
@@ -338,7 +347,7 @@ internal class ParticipantRole : IRole
         if (_table.HasLeft(transaction))
             NewBranch(transaction, prepare.Operation).SendVote(Vote.ReadOnly, reason: null, effects);
         else if (_table.BranchOf(transaction) is { } known)
-            VoteAgain(from, known, effects);
+            VoteAgain(from, prepare, known, effects);
         else if (_table.OutcomeOf(transaction) is { } outcome)
             AnswerEnded(from, prepare, outcome, effects);
         else if (MayHaveForgotten(transaction))
@@ -347,6 +356,13 @@ internal class ParticipantRole : IRole
             RefuseDuplicateId(now, prepare, effects);
         else
             Open(now, prepare, effects);
+    }
+
+    private Branch BranchFor(Prepare prepare)
+    {
+        var branch = NewBranch(prepare.Transaction, prepare.Operation);
+        (branch.IsBatched, branch.Reserves, branch.TraceParent) = (prepare.IsBatched, prepare.Reserves, prepare.TraceParent);
+        return branch;
     }
 
     private void AnswerUnknown(TimeSpan now, RoleAddress from, Transaction transaction, Effects effects)
@@ -361,9 +377,9 @@ internal class ParticipantRole : IRole
             Refuse(now, seal, Expiry.SealReason, effects);
     }
 
-    private static void VoteAgain(RoleAddress from, Branch known, Effects effects)
+    private static void VoteAgain(RoleAddress from, Prepare prepare, Branch known, Effects effects)
     {
-        known.Reserves = default;
+        (known.Reserves, known.IsBatched) = (default, known.IsBatched || prepare.IsBatched);
         if (known.Request is not null)
             effects.Send(from, new Preparing(known.Transaction));
         if (known.IsInDoubt)
@@ -372,7 +388,7 @@ internal class ParticipantRole : IRole
 
     private void AnswerEnded(RoleAddress from, Prepare prepare, TransactionResult outcome, Effects effects)
     {
-        var ended = NewBranch(prepare.Transaction, prepare.Operation);
+        var ended = BranchFor(prepare);
         ended.Learn(outcome.Decision);
         if (outcome.Decision == Decision.Commit)
             ended.SendAcknowledgement(effects);
@@ -390,7 +406,7 @@ internal class ParticipantRole : IRole
             return;
         var reason = $"another transaction has the id {transaction.Id}";
         Refuse(now, transaction, reason, effects);
-        NewBranch(transaction, prepare.Operation).SendVote(Vote.No, reason, effects);
+        BranchFor(prepare).SendVote(Vote.No, reason, effects);
     }
 
     /// <summary>
@@ -401,9 +417,10 @@ internal class ParticipantRole : IRole
 
     private void Open(TimeSpan now, Prepare prepare, Effects effects)
     {
-        var branch = Add(prepare.Transaction, prepare.Operation);
-        (branch.Since, branch.HeardAt, branch.Request, branch.Reserves) = (now, now, prepare.Request, prepare.Reserves);
-        branch.TraceParent = prepare.TraceParent;
+        var branch = BranchFor(prepare);
+        _table.Add(branch);
+        (branch.Since, branch.HeardAt, branch.Request) = (now, now, prepare.Request);
+        branch.MayStack = _isOneJournal && prepare is { MayStack: true, IsBatched: true, Request: not null };
         _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
         if (Branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
             VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);
@@ -437,6 +454,9 @@ internal class ParticipantRole : IRole
         branch.AskedAt = now;
         if (from.Role == Role.Coordinator)
             branch.ToldBy = from;
+        branch.IsCommitEarly = decide.Decision == Decision.Commit && Chains.IsEarly(branch);
+        if (branch.IsCommitEarly)
+            return;
         branch.Learn(decide.Decision);
         if (branch.State == BranchState.Done)
             Acknowledge(branch, effects);
@@ -467,6 +487,29 @@ internal class ParticipantRole : IRole
             return;
         }
 
+        if (decision == Decision.Abort && Chains.Above(branch) is [_, ..] above)
+        {
+            Chains.Shorten();
+            foreach (var each in above)
+            {
+                each.Learn(Decision.Abort);
+                StoreDecision(now, each, Decision.Abort, effects);
+                each.Detail = DetailOf(each, AbortCause.Conflict, result: null);
+                each.SendVote(Vote.No, VoteChains.Cascade, effects);
+            }
+        }
+
+        var chain = branch.Chain;
+        StoreDecision(now, branch, decision, effects);
+        while (chain is [{ IsCommitEarly: true } next, ..])
+        {
+            next.Learn(Decision.Commit);
+            StoreDecision(now, next, Decision.Commit, effects);
+        }
+    }
+
+    private void StoreDecision(TimeSpan now, Branch branch, Decision decision, Effects effects)
+    {
         var decided = new BranchDecided(branch.Transaction.Id, decision, now + WallClockOffset);
         Store(decided, effects);
         Apply(branch, decided);
@@ -488,7 +531,7 @@ internal class ParticipantRole : IRole
         {
             if (branch.Decision is { } known)
                 effects.SendWhenDurable(from, new Decide(transaction, known));
-            else
+            else if (branch.Below is null || from.Role != Role.Coordinator) // an operator must not take a stacked vote for a yes
                 branch.Answer(from, effects);
         }
         else if (_table.OutcomeOf(transaction) is { } ended)
@@ -556,9 +599,10 @@ internal class ParticipantRole : IRole
             _scheduler.Unblock();
         }
 
+        VoteChains.Stack(branch, branch.Claim?.Base);
         Queue.Remove(branch);
         var prepared = new Prepared(branch.Transaction, branch.Operation, isReadOnly, branch.Request, branch.Detail?.Result);
-        Store(prepared with { Forgotten = _forgets.Take() }, effects);
+        Store(prepared with { Forgotten = _forgets.Take(), After = branch.Below?.Transaction.Id }, effects);
         branch.SendVote(Vote.Yes, reason: null, effects);
     }
 
@@ -606,10 +650,11 @@ internal class ParticipantRole : IRole
     private VoteDetail DetailOf(Branch branch, AbortCause cause, Operation? result) =>
         new(Math.Max(0, branch.Transaction.Participants.IndexOf(branch.Name)), cause, result, _latestTimestamp);
 
-    private void RestoreRequest(Branch branch, RequestTag? request, Operation? result)
+    private void RestoreRequest(Branch branch, RequestTag? request, Operation? result, TransactionId? after)
     {
         if (request is null)
             return;
+        VoteChains.Stack(branch, after is { } below ? Find(below) : null);
         (branch.Request, branch.Detail) = (request, DetailOf(branch, AbortCause.None, result));
 
         // In events of release 0.6, the next attempt may be prepared before an aborted one is undone.
@@ -629,7 +674,7 @@ internal class ParticipantRole : IRole
             if (each.Decision is { } decision)
                 branch.Learn(decision);
             (branch.State, branch.IsReadOnly) = (each.State, each.IsReadOnly);
-            RestoreRequest(branch, each.Request, each.Result);
+            RestoreRequest(branch, each.Request, each.Result, each.After);
         }
     }
 
@@ -644,6 +689,7 @@ internal class ParticipantRole : IRole
     {
         branch.Learn(decided.Decision);
         branch.State = BranchState.Finishing;
+        Chains.Remove(branch);
         _scheduler.Unblock();
         if (decided.Decision == Decision.Commit && branch.Request is not null)
         {

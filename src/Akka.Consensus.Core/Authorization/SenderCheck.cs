@@ -59,6 +59,7 @@ internal static class SenderCheck
         Voted or ProposeVote or Acknowledged or NeedDecision or Decide or Unknown or PreCommit or PreCommitAcknowledged or StateReport
             or Preparing or Wound => ((ITransactionMessage)message).Transaction.Participants.Contains(name),
         Waiting or ReceiptReport => true,
+        Frame => true, // its receiver checks each item
         _ => false,
     };
 }

@@ -21,6 +21,8 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     /// <summary>The number of entries that a checkpoint would write.</summary>
     protected virtual int CheckpointSize => _instances.Count;
 
+    protected bool IsCheckpointDue => _garbage > minGarbage + CheckpointSize;
+
     /// <summary>The promised ballot of an instance: lower ballots are refused. Never decreases (P1).</summary>
     public Ballot PromisedIn(InstanceId instance) => _instances.TryGetValue(instance, out var known) ? known.Promised : Ballot.Zero;
 
@@ -94,7 +96,7 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
             return;
         var forgotten = new Forgotten(known);
         Apply(forgotten);
-        if (_garbage > minGarbage + CheckpointSize)
+        if (IsCheckpointDue)
             Checkpoint(effects);
         else
             effects.Persist(forgotten);

@@ -78,7 +78,10 @@ internal sealed class Group : UntypedActor
     {
         var coordinator = _cores.NewCoordinator();
         return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, _consensus.Settings.NodeId, active,
-            new FaultFinder(_consensus), () => _router.Local(Role.Coordinator)));
+            new FaultFinder(_consensus), () => _router.Local(Role.Coordinator))
+        {
+            Frames = new CoordinatorFrames(coordinator, _router, _consensus.Peers.Participants, _consensus.Settings.Commit),
+        });
     }
 
     protected override void OnReceive(object message)

@@ -100,7 +100,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
     void IRoleHost.Send(RoleAddress to, IMessage message)
     {
         _meter?.Sending(message);
-        _router.Send(_self, Self, to, message);
+        if (!_hooks.TrySend(to, message))
+            _router.Send(_self, Self, to, message);
     }
 
     void IRoleHost.Tell(IOutcome outcome) => throw new InvariantException($"the {_self.Role} has no application to tell {outcome}");
@@ -238,7 +239,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers, IRoleHost
         var now = Clock.Now;
         switch (message)
         {
-            case Packet packet:
+            case Packet { Message: not Core.AtomicCommit.Frame } packet:
                 _router.Learn(packet, Sender);
                 _driver.Receive(now, packet.From, packet.Message);
                 break;

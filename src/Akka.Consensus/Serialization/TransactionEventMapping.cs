@@ -16,6 +16,8 @@ internal static class TransactionEventMapping
             new Proto.TransactionEvent { CommitEnded = Write(new TransactionResult(ended.Id, ended.Nonce, ended.Serial, Decision.Commit)) },
         RoundsReserved reserved => new Proto.TransactionEvent { RoundsReserved = reserved.Round },
         CoordinatorCheckpoint kept => new Proto.TransactionEvent { CoordinatorsKept = Write(kept) },
+        VoteBatch batch => new Proto.TransactionEvent { VoteBatch = ToProto(batch, number: 0) },
+        Prepared { After: not null } stacked => new Proto.TransactionEvent { Stacked = Write(stacked) },
         Prepared prepared => new Proto.TransactionEvent { Prepared = Write(prepared) },
         Refused refused => new Proto.TransactionEvent { Refused = Write(refused) },
         BranchDecided decided => new Proto.TransactionEvent
@@ -41,6 +43,8 @@ internal static class TransactionEventMapping
         },
         VotesCheckpoint kept => new Proto.TransactionEvent { VotesCheckpoint = Write(kept) },
         Changed changed => new Proto.TransactionEvent { Changed = TransactionMapping.ToProto(changed.Operation) },
+        ParticipantCheckpoint kept when kept.Branches.Any(branch => branch.After is not null) =>
+            new Proto.TransactionEvent { CheckpointWithStacked = Write(kept) },
         ParticipantCheckpoint kept => new Proto.TransactionEvent { ParticipantCheckpoint = Write(kept) },
         ParticipantStarted fence => new Proto.TransactionEvent { ParticipantStarted = RequestMapping.ToProto(fence) },
         _ => null,
@@ -60,20 +64,20 @@ internal static class TransactionEventMapping
         Body.VotesEnded => FromProto(stored.VotesEnded),
         Body.VotesCheckpoint => new VotesCheckpoint(RegisterMapping.FromProto(stored.VotesCheckpoint.Instances),
             [.. stored.VotesCheckpoint.Transactions.Select(TransactionMapping.FromProto)],
-            [.. stored.VotesCheckpoint.Ended.Select(FromProto)], [.. stored.VotesCheckpoint.Forgotten.Select(FromProto)]),
+            [.. stored.VotesCheckpoint.Ended.Select(FromProto)], [.. stored.VotesCheckpoint.Forgotten.Select(FromProto)])
+        {
+            Stacked = [.. stored.VotesCheckpoint.Stacked.Select(FromProto)],
+        },
+        Body.VoteBatch => FromProto(stored.VoteBatch),
         Body.VotesAccepted => new VotesAccepted(TransactionMapping.FromProto(stored.VotesAccepted.Transaction),
             CommandMapping.FromProto(CommandMapping.Whole(stored.VotesAccepted.Votes).Ballot),
                 RegisterMapping.Proposals(stored.VotesAccepted.Votes)),
         Body.VotesPromised => new VotesPromised(TransactionMapping.FromProto(stored.VotesPromised.Transaction),
             CommandMapping.FromProto(CommandMapping.Whole(stored.VotesPromised.Instances).Ballot),
                 RegisterMapping.FromProto(stored.VotesPromised.Instances.Instances_)),
-        Body.Prepared => new Prepared(TransactionMapping.FromProto(stored.Prepared.Transaction),
-            TransactionMapping.FromProto(stored.Prepared.Operation), stored.Prepared.IsReadOnly,
-            RequestMapping.FromProto(stored.Prepared.Request), RequestMapping.FromProto(stored.Prepared.Result))
-        {
-            Forgotten = stored.Prepared.Forgotten.Select(id => new TransactionId(id)).ToArray(),
-            Owner = OwnerFrom(stored.Prepared.Owner),
-        },
+        Body.Prepared => FromProto(stored.Prepared),
+        Body.Stacked => FromProto(stored.Stacked),
+        Body.CheckpointWithStacked => FromProto(stored.CheckpointWithStacked),
         Body.Refused => new Refused(new TransactionId(stored.Refused.Id), (long)stored.Refused.Nonce, FromProto(stored.Refused.Serial),
             stored.Refused.Reason, RequestMapping.FromProto(stored.Refused.Receipt))
         {
@@ -89,6 +93,37 @@ internal static class TransactionEventMapping
         _ => throw CommandMapping.Unknown("journal event of a transaction"),
     };
 
+    public static Proto.VoteBatch ToProto(VoteBatch batch, long number) => new()
+    {
+        Number = number,
+        Begun = { batch.Begun.Select(TransactionMapping.ToProto) },
+        Prepared = { batch.Prepared.Select(Write) },
+        Ended = { batch.Ended.Select(Write) },
+    };
+
+    public static VoteBatch FromProto(Proto.VoteBatch proto) => new([.. proto.Begun.Select(TransactionMapping.FromProto)],
+        [.. proto.Prepared.Select(FromProto)], [.. proto.Ended.Select(FromProto)]);
+
+    private static Proto.YesVotes Write(YesVotes votes) => new()
+    {
+        Transaction = TransactionMapping.ToProto(votes.Transaction),
+        After = { votes.After.Select(each => new Proto.Predecessor { Participant = each.Participant, Name = each.Name }) },
+    };
+
+    private static YesVotes FromProto(Proto.YesVotes proto) =>
+        new(TransactionMapping.FromProto(proto.Transaction), [.. proto.After.Select(each => new Predecessor(each.Participant, each.Name))]);
+
+    private static Prepared FromProto(Proto.PreparedBranch proto) => new(TransactionMapping.FromProto(proto.Transaction),
+        TransactionMapping.FromProto(proto.Operation), proto.IsReadOnly, RequestMapping.FromProto(proto.Request),
+        RequestMapping.FromProto(proto.Result))
+    {
+        Forgotten = proto.Forgotten.Select(id => new TransactionId(id)).ToArray(),
+        Owner = OwnerFrom(proto.Owner),
+        After = IdFrom(proto.After),
+    };
+
+    private static TransactionId? IdFrom(string stored) => stored.Length > 0 ? new TransactionId(stored) : null;
+
     private static Proto.PreparedBranch Write(Prepared prepared) => new()
     {
         Transaction = TransactionMapping.ToProto(prepared.Transaction),
@@ -98,6 +133,7 @@ internal static class TransactionEventMapping
         Result = RequestMapping.ToProto(prepared.Result),
         Forgotten = { prepared.Forgotten.Select(id => id.Value) },
         Owner = prepared.Owner ?? "",
+        After = prepared.After?.Value ?? "",
     };
 
     private static Proto.EndedTransaction Write(Refused refused)
@@ -194,6 +230,7 @@ internal static class TransactionEventMapping
             Request = RequestMapping.ToProto(branch.Request),
             Result = RequestMapping.ToProto(branch.Result),
             Owner = branch.Owner ?? "",
+            After = branch.After?.Value ?? "",
         };
         if (branch.Decision is { } decision)
             proto.Decision = (int)decision;
@@ -205,6 +242,7 @@ internal static class TransactionEventMapping
         proto.IsReadOnly, RequestMapping.FromProto(proto.Request), RequestMapping.FromProto(proto.Result))
     {
         Owner = OwnerFrom(proto.Owner),
+        After = IdFrom(proto.After),
     };
 
     private static string? OwnerFrom(string stored) => stored.Length > 0 ? stored : null;
@@ -212,6 +250,7 @@ internal static class TransactionEventMapping
     private static Proto.KeptVotes Write(VotesCheckpoint kept)
     {
         var proto = new Proto.KeptVotes { Instances = RegisterMapping.ToProto(kept.Instances) };
+        proto.Stacked.AddRange(kept.Stacked.Select(Write));
         proto.Transactions.AddRange(kept.Transactions.Select(TransactionMapping.ToProto));
         proto.Ended.AddRange(kept.Ended.Select(Write));
         proto.Forgotten.AddRange(kept.Forgotten.Select(Write));

@@ -14,8 +14,21 @@ internal static class TransactionMapping
 {
     public static bool TryWrite(IMessage message, Proto.Packet to)
     {
-        to.Transaction = message switch
+        to.Transaction = ToProto(message);
+        return to.Transaction is not null;
+    }
+
+    private static Proto.TransactionMessage? ToProto(IMessage message)
+    {
+        return message switch
         {
+            Frame frame => new Proto.TransactionMessage { Frame = new() { Items = { frame.Items.Select(Write) } } },
+            StoreBatch store => new Proto.TransactionMessage { StoreBatch = TransactionEventMapping.ToProto(store.Batch, store.Number) },
+            BatchStored stored => new Proto.TransactionMessage
+            {
+                BatchStored = new() { Number = stored.Number, Begun = { stored.Begun }, Prepared = { stored.Prepared } },
+            },
+            NeedPredecessor need => new Proto.TransactionMessage { NeedPredecessor = ToProto(need.Transaction) },
             Run { Request: { } request } run => new Proto.TransactionMessage
             {
                 RunAttempt = new()
@@ -33,12 +46,14 @@ internal static class TransactionMapping
                     Prepare = ToProto(part.Transaction, part.Operation),
                     Request = RequestMapping.ToProto(request),
                     Reserves = part.Reserves.Bits,
+                    IsBatched = part.IsBatched,
+                    MayStack = part.MayStack,
                     Forgotten = { part.Forgotten.Select(id => id.Value) },
                     TraceParent = part.TraceParent ?? "",
                 },
             },
             Preparing preparing => new Proto.TransactionMessage { Preparing = ToProto(preparing.Transaction) },
-            Wound wound => new Proto.TransactionMessage { Wound = ToProto(wound.Transaction) },
+            Wound wound => new Proto.TransactionMessage { Wound = ToProto(wound.Transaction), WoundTimestamp = wound.Timestamp },
             GetReceipt get => new Proto.TransactionMessage { GetReceipt = RequestMapping.ToProto(get) },
             ReceiptQuery query => new Proto.TransactionMessage { ReceiptQuery = RequestMapping.ToProto(query) },
             ReceiptReport report => new Proto.TransactionMessage { ReceiptReport = RequestMapping.ToProto(report) },
@@ -54,7 +69,7 @@ internal static class TransactionMapping
             IdInUse used => new Proto.TransactionMessage { IdInUse = used.Number },
             UnderWay underWay => new Proto.TransactionMessage { UnderWay = underWay.Number },
             Prepare prepare => new Proto.TransactionMessage { Prepare = ToProto(prepare.Transaction, prepare.Operation) },
-            Voted voted => new Proto.TransactionMessage { Voted = Write(voted.Transaction, voted.Vote, voted.Reason, voted.Detail) },
+            Voted voted => new Proto.TransactionMessage { Voted = Write(voted) },
             Decide decide => new Proto.TransactionMessage { Decide = Write(decide) },
             HandedOver handed => new Proto.TransactionMessage
             {
@@ -89,11 +104,14 @@ internal static class TransactionMapping
             TransactionList listed => new Proto.TransactionMessage { Listed = TransactionListMapping.ToProto(listed) },
             _ => null,
         };
-        return to.Transaction is not null;
     }
 
     public static IMessage Read(Proto.TransactionMessage from) => from.BodyCase switch
     {
+        Body.Frame => new Frame([.. from.Frame.Items.Select(item => new FrameItem(item.Participant, Read(item.Message)))]),
+        Body.StoreBatch => new StoreBatch(from.StoreBatch.Number, TransactionEventMapping.FromProto(from.StoreBatch)),
+        Body.BatchStored => new BatchStored(from.BatchStored.Number, [.. from.BatchStored.Begun], [.. from.BatchStored.Prepared]),
+        Body.NeedPredecessor => new NeedPredecessor(FromProto(from.NeedPredecessor)),
         Body.Run => Read(from.Run),
         Body.RunAttempt => Read(from.RunAttempt.Run) with
         {
@@ -105,11 +123,13 @@ internal static class TransactionMapping
             FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request))
         {
             Reserves = new AcceptorSet(from.PrepareAttempt.Reserves),
+            IsBatched = from.PrepareAttempt.IsBatched,
+            MayStack = from.PrepareAttempt.MayStack,
             Forgotten = from.PrepareAttempt.Forgotten.Select(id => new TransactionId(id)).ToArray(),
             TraceParent = from.PrepareAttempt.TraceParent is [_, ..] parent ? parent : null,
         },
         Body.Preparing => new Preparing(FromProto(from.Preparing)),
-        Body.Wound => new Wound(FromProto(from.Wound)),
+        Body.Wound => new Wound(FromProto(from.Wound), from.WoundTimestamp),
         Body.GetReceipt => RequestMapping.FromProto(from.GetReceipt),
         Body.ReceiptQuery => RequestMapping.FromProto(from.ReceiptQuery),
         Body.ReceiptReport => RequestMapping.FromProto(from.ReceiptReport),
@@ -131,7 +151,11 @@ internal static class TransactionMapping
         Body.UnderWay => new UnderWay(from.UnderWay),
         Body.Prepare => new Prepare(FromProto(from.Prepare.Transaction), FromProto(from.Prepare.Operation)),
         Body.Voted => new Voted(FromProto(from.Voted.Transaction), (Vote)from.Voted.Vote, ReasonOf(from.Voted),
-            RequestMapping.FromProto(from.Voted.Detail)),
+            RequestMapping.FromProto(from.Voted.Detail))
+        {
+            After = from.Voted.After is { } after ? FromProto(after) : null,
+            HoldsReads = from.Voted.HoldsReads,
+        },
         Body.Decide => new Decide(FromProto(from.Decide.Transaction), (Decision)from.Decide.Decision)
         {
             IsHandOver = from.Decide.IsHandOver,
@@ -218,6 +242,8 @@ internal static class TransactionMapping
         Members = operation.Members is { } members ? UnsafeByteOperations.UnsafeWrap(members.Bytes) : ByteString.Empty,
     };
 
+    private static Proto.FrameItem Write(FrameItem item) => new() { Participant = item.Participant, Message = ToProto(item.Message) };
+
     private static Run Read(Proto.RunTransaction run) => new(new ClientId(run.Client), run.Number, FromProto(run.Transaction),
         [.. run.Operations.Select(FromProto)], run.HasTimeoutTicks ? TimeSpan.FromTicks(run.TimeoutTicks) : TimeSpan.MaxValue);
 
@@ -259,6 +285,13 @@ internal static class TransactionMapping
         proto.Detail = RequestMapping.ToProto(detail);
         if (reason is not null)
             proto.Reason = reason;
+        return proto;
+    }
+
+    private static Proto.TransactionVote Write(Voted voted)
+    {
+        var proto = Write(voted.Transaction, voted.Vote, voted.Reason, voted.Detail);
+        (proto.After, proto.HoldsReads) = (voted.After is { } after ? ToProto(after) : null, voted.HoldsReads);
         return proto;
     }
 

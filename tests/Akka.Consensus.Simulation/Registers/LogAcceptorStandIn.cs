@@ -8,7 +8,8 @@ namespace Akka.Consensus.Simulation.Registers;
 /// A stub for the acceptor of the node's log. A register's acceptor only asks it whether the node may vote with its journals.
 /// </summary>
 /// <param name="mayVote">Whether the node may vote: false if its journals were lost.</param>
-internal sealed class LogAcceptorStandIn(Func<bool> mayVote) : IRole
+/// <param name="membership">The group; null if the roles need not know it.</param>
+internal sealed class LogAcceptorStandIn(Func<bool> mayVote, Membership? membership = null) : IRole
 {
     public void Recover(IEvent stored) => throw new InvariantException("nothing is stored here");
 
@@ -25,6 +26,6 @@ internal sealed class LogAcceptorStandIn(Func<bool> mayVote) : IRole
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is GetVotingStatus)
-            effects.Send(from, new VotingStatus(mayVote()));
+            effects.Send(from, new VotingStatus(mayVote()) { Membership = membership ?? Membership.Unknown });
     }
 }

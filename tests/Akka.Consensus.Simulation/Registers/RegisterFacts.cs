@@ -119,6 +119,13 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
         var (instance, value) = proposal;
         StateOf(node.Value).Promised[instance] = ballot;
         StateOf(node.Value).Accepted[instance] = new Vote(ballot, value);
+        Tally(node, ballot, proposal);
+    }
+
+    /// <summary>Counts a durable vote towards a choice.</summary>
+    public void Tally(NodeId node, Ballot ballot, Proposal proposal)
+    {
+        var (instance, value) = proposal;
         if (!_votes.TryGetValue((instance, ballot), out var candidates))
             _votes.Add((instance, ballot), candidates = []);
         var candidate = candidates.Find(c => c.Value.Equals(value));

@@ -50,6 +50,7 @@ internal sealed class Bank
             Group.Observers.Add(new NoVoteBelowThePromise(Votes));
         Group.Observers.AddFacts(Votes);
         Group.Observers.AddFacts(Facts);
+        Group.Observers.AddFacts(Batches = new BatchFacts(Votes));
         Group.Observers.AddFacts(new Applications(this));
         foreach (var id in plan.NodeIds)
             AddRoles(log is null ? AddNode(id, cores) : world.Nodes.First(n => n.Id == id), cores);
@@ -71,6 +72,8 @@ internal sealed class Bank
 
     /// <summary>The accepted and chosen values of the Paxos Commit acceptors. Checks P5.</summary>
     public RegisterFacts Votes { get; }
+
+    public BatchFacts Batches { get; }
 
     public IReadOnlyList<Ledger> Ledgers => _ledgers;
 
@@ -149,8 +152,9 @@ internal sealed class Bank
     private Node AddNode(NodeId id, TransactionCores cores)
     {
         var node = World.AddNode(id.Value);
-        Group.Add(node, RoleAddress.Acceptor(id), () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.ExcludesNodesWithAmnesia),
-            hasJournal: false);
+        var membership = Plan.HasBatches ? Membership.Founded(Plan.NodeIds) with { Level = Versions.Sixth } : null;
+        Group.Add(node, RoleAddress.Acceptor(id),
+            () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.ExcludesNodesWithAmnesia, membership), hasJournal: false);
         return node;
     }
 
@@ -158,7 +162,12 @@ internal sealed class Bank
     {
         var id = node.Id;
         Group.Add(node, new RoleAddress(Role.CommitAcceptor, id.Value), () => cores.NewAcceptor(id, Plan.Settings));
-        Group.Add(node, new RoleAddress(Role.Coordinator, id.Value), () => cores.NewCoordinators(id, Plan, World.Random.Next()));
+        Group.Add(node, new RoleAddress(Role.Coordinator, id.Value), () =>
+        {
+            var coordinators = cores.NewCoordinators(id, Plan, World.Random.Next());
+            coordinators.MayStack = true;
+            return coordinators;
+        });
     }
 
     private void AddParticipant(int number, TransactionCores cores)

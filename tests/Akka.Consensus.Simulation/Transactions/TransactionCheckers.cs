@@ -100,6 +100,9 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
             return;
         var isKept = message switch
         {
+            Voted { Detail: { } detail } passed when from.Address.Role == Role.CommitAcceptor =>
+                Facts.Of(passed.Transaction).Prepared.Contains(passed.Transaction.Participants[detail.Participant]),
+            BatchStored stored => Bank.Batches.Keeps(from.Address.Node, stored),
             Voted voted => KeepsVote(from, voted.Transaction, voted.Vote),
             ProposeVote proposed => KeepsVote(from, proposed.Transaction, proposed.Vote),
             PreCommitAcknowledged acknowledged => Facts.Of(acknowledged.Transaction).PreCommitted.Contains(from.Address.Name),
@@ -175,18 +178,37 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
     }
 }
 
-/// <summary>P3 at ballot 0: each participant proposes its own vote once, and an acceptor accepts only that vote.</summary>
+/// <summary>
+/// P3 at ballot 0: each participant casts its own vote once, and an acceptor accepts only that vote. A participant presents a stacked vote
+/// as a plain one only when it has stored the predecessor's commit.
+/// </summary>
 internal sealed class VotesAreTheirs(Bank bank) : TransactionChecker(bank)
 {
     private readonly Dictionary<InstanceId, Value> _proposed = [];
+    private readonly Dictionary<InstanceId, Transaction> _predecessors = [];
 
     public override string Id => "P3";
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        if (message is not ProposeVote { Transaction: var transaction } vote)
+        var vote = message switch
+        {
+            ProposeVote proposed => new Voted(proposed.Transaction, proposed.Vote, proposed.Reason),
+            Voted { Transaction.Protocol: CommitProtocol.PaxosCommit } batched when from.Address.Role == Role.Participant => batched,
+            _ => null,
+        };
+        if (vote is null)
             return;
-        var (instance, value) = (VoteValue.InstanceOf(transaction, from.Address.Name), VoteValue.Of(vote.Vote, vote.Reason));
+        var (instance, value) = (VoteValue.InstanceOf(vote.Transaction, from.Address.Name), VoteValue.Of(vote.Vote, vote.Reason));
+        if (vote is { Vote: Vote.Yes, After: { } after })
+        {
+            _predecessors[instance] = after;
+            return;
+        }
+
+        if (vote.Vote == Vote.Yes && _predecessors.TryGetValue(instance, out var predecessor)
+            && Facts.Of(predecessor).Decided.GetValueOrDefault(from.Address.Name, Decision.Abort) != Decision.Commit)
+            throw Broken($"{from.Name} presents its vote in {instance} as plain, and has not committed {predecessor.Id}");
         if (_proposed.TryAdd(instance, value) || VoteValue.IsPrepared(_proposed[instance]) == VoteValue.IsPrepared(value))
             return;
         throw Broken($"{from.Name} proposes {value} in {instance}, and had proposed {_proposed[instance]}");
@@ -194,6 +216,12 @@ internal sealed class VotesAreTheirs(Bank bank) : TransactionChecker(bank)
 
     public override void BecameDurable(RoleHost role, IEvent change)
     {
+        foreach (var instance in (change as VoteBatch)?.Prepared.SelectMany(votes => VoteValue.InstancesOf(votes.Transaction)) ?? [])
+        {
+            if (!_predecessors.ContainsKey(instance) && !(_proposed.TryGetValue(instance, out var cast) && VoteValue.IsPrepared(cast)))
+                throw Broken($"{role.Name} accepts a yes in {instance} from a batch, which its participant has not cast");
+        }
+
         if (role.Address.Role != Role.CommitAcceptor || change is not Core.SinglePaxos.Voted voted || voted.Ballot != Ballot.Zero)
             return;
         foreach (var (instance, value) in voted.Proposals)

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit.Entities;
@@ -34,6 +35,8 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
 
     public ParticipantRole Role => role;
 
+    public ReadBarrier Reads { get; init; } = new(role.Settings);
+
     public Pace Pace => role.Pace;
 
     /// <summary>The state with all durable changes.</summary>
@@ -66,13 +69,18 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
 
     public void Start(TimeSpan now, Effects effects)
     {
+        // It is not stored whether a vote has promised to hold reads.
+        foreach (var branch in role.Branches.Where(b => b is { IsInDoubt: true, Request: not null, Transaction.Acceptors.IsEmpty: false }))
+            Reads.Recover(branch);
         role.Start(now, _steps);
         Drain(now, effects);
     }
 
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
-        role.Receive(now, from, message, _steps);
+        Reads.Receive(now, from, message, effects);
+        if (message is not ReadsDue)
+            role.Receive(now, from, message, _steps);
         Drain(now, effects);
     }
 
@@ -110,8 +118,8 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         if (reason is not null)
             return false;
         var stored = code.ReaderOf(written);
-        var next = trial.Apply(stored);
-        reason = FindInterference(trial, stored);
+        var next = trial.Apply([stored]);
+        reason = FindInterference(trial, stored, []);
         if (reason is not null)
             return false;
         Append(id: null, next);
@@ -149,8 +157,10 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
             _unapplied.Add(stored);
         else
             State = oldest.State;
-        if (id is { } decided)
-            role.Keys.Release(decided);
+        if (id is not { } decided)
+            return;
+        role.Keys.Release(decided);
+        Reads.Remove(decided);
     }
 
     /// <summary>In recovery: continues with the state of a snapshot, or with that after another actor's event.</summary>
@@ -210,14 +220,30 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     protected virtual ITrial<TState> BeginTrial() => code.BeginTrial(Latest);
 
     /// <summary>Not required of recovered votes, because a later release may give their operations other keys.</summary>
-    protected virtual bool AreFree(IReadOnlyList<string> keys, bool isWrite) =>
-        !keys.SelectMany(key => role.Keys.HoldersOf(key, mayShare: !isWrite)).Any(_undecided.ContainsKey);
+    protected virtual bool AreFree(IReadOnlyList<string> keys, bool isWrite, Branch? top) =>
+        !keys.SelectMany(key => role.Keys.HoldersOf(key, mayShare: !isWrite)).Except(ChainOf(top).Select(branch => branch.Transaction.Id))
+            .Any(_undecided.ContainsKey);
+
+    /// <summary>The operations that a stacked vote must see, in the order of their commits.</summary>
+    protected virtual List<Func<object>> WritesBelow(Branch? top) =>
+        top is null ? [] : [.. ChainOf(top).Select(branch => _undecided[branch.Transaction.Id]).OfType<Func<object>>()];
+
+    /// <summary>No refusal or failure may rest on a state that might never commit.</summary>
+    protected virtual bool TryUnstack(TimeSpan now, KeyClaim? claim, Effects effects)
+    {
+        if (claim?.Base is null)
+            return false;
+        role.Unstack(now, claim, effects);
+        return true;
+    }
 
     protected virtual void Hold(TransactionId id, IReadOnlyList<string> keys, Func<object> operation, bool isWrite)
     {
         role.Keys.Hold(id, keys, isShared: !isWrite);
         _undecided[id] = isWrite ? operation : null;
     }
+
+    private static List<Branch> ChainOf(Branch? top) => top is null ? [] : top.Chain ?? [top];
 
     /// <summary>Casts the votes for which the role has asked, and passes its other effects on. A vote adds further ones.</summary>
     private void Drain(TimeSpan now, Effects effects)
@@ -262,6 +288,8 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         }
         catch (Exception unfit) when (unfit is not InvariantException && !code.IsFatal(unfit))
         {
+            if (TryUnstack(now, role.Find(id)?.Claim, effects))
+                return;
             code.Failed(id, unfit);
             role.Reject(now, id, AbortCause.Failed, unfit.Message, effects);
         }
@@ -274,10 +302,14 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         var keys = code.KeysOf(operation);
         if (!TryAcquire(now, id, keys, isWrite: false, effects))
             return;
-        var (branch, trial) = (role.Find(id)!, BeginTrial());
+        var branch = role.Find(id)!;
+        var below = WritesBelow(branch.Claim?.Base);
+        var trial = below.Count == 0 ? BeginTrial() : code.BeginTrial(BeginTrial().Apply(below));
         var vote = trial.Check(operation, out var reason);
         if (vote is not (Vote.Yes or Vote.ReadOnly))
         {
+            if (TryUnstack(now, branch.Claim, effects))
+                return;
             var (isFinal, value) = trial.DescribeRefusal(branch.Transaction);
             role.Reject(now, id, isFinal ? AbortCause.Refused : AbortCause.Precondition, reason, effects, value);
             return;
@@ -288,15 +320,17 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
             return;
         var stored = code.ReaderOf(branch.Operation, operation);
         var result = trial.Run(branch, stored, isWrite); // if it fails, it would also fail in each replay after a commit
-        if (isWrite && FindInterference(trial, stored) is { } failure)
+        if (isWrite && FindInterference(trial, stored, below) is { } failure)
         {
             role.AwaitOthers(now, id, failure, effects);
             return;
         }
 
         Invariant.Require(!_undecided.ContainsKey(id), "An entity votes once in a transaction.");
-        Invariant.Require(AreFree(keys, isWrite), "A key has one undecided writer, or only readers.");
+        Invariant.Require(AreFree(keys, isWrite, branch.Claim?.Base), "A key has one undecided writer, only readers, or one chain.");
         Hold(id, keys, stored, isWrite);
+        if (branch.IsBatched && code.MayHoldReads)
+            Reads.Add(branch);
 
         // Reads are held too. Otherwise two transactions could each change what the other has read, and both commit (write skew).
         role.Answer(now, id, vote, reason: null, effects, holdsReads: true, result);
@@ -334,9 +368,10 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     }
 
     /// <summary>Each undecided write may be committed before this operation, after it, or never.</summary>
-    private string? FindInterference(ITrial<TState> trial, Func<object> operation)
+    private string? FindInterference(ITrial<TState> trial, Func<object> operation, List<Func<object>> applied)
     {
-        if (!code.MayInterfere || _undecided.Values.OfType<Func<object>>().ToList() is not [_, ..] writes)
+        if (_undecided.Count == applied.Count || !code.MayInterfere
+            || _undecided.Values.OfType<Func<object>>().Except(applied).ToList() is not [_, ..] writes)
             return null;
         var subsets = writes.Count > MaxCombined
             ? [writes]

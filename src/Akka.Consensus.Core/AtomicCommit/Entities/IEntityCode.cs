@@ -6,6 +6,9 @@ internal interface IEntityCode<TState>
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     bool MayInterfere { get; }
 
+    /// <summary>Whether only the entity's messages can tell when a commit was stored, so that to hold them hides that.</summary>
+    bool MayHoldReads { get; }
+
     /// <summary>Surrounds all calls for one vote, so that they can be traced.</summary>
     IDisposable Enter(PrepareBranch prepare);
 
@@ -46,7 +49,7 @@ internal interface ITrial<out TState>
     /// <summary>Whether the no of <see cref="Check"/> uses up the request's id, and its value for the caller; null for none.</summary>
     (bool IsFinal, Operation? Value) DescribeRefusal(Transaction transaction);
 
-    TState Apply(Func<object> operation);
+    TState Apply(IReadOnlyList<Func<object>> operations);
 
     /// <summary>Applies the operation if it is a write, and returns the branch's result; null for none.</summary>
     Operation? Run(Branch branch, Func<object> operation, bool isWrite);

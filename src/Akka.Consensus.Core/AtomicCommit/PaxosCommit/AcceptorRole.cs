@@ -12,10 +12,15 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §4.2 and §6: the acceptor bundles its messages.
 /// A vote that waits here is not accepted yet, and may be lost; its participant proposes it again. A message to forget votes may be lost
 /// too; then the acceptor has the transaction finished once more.
+/// <para>Stacked votes count only if their predecessors commit. Until the acceptor knows that, it takes part in no ballot of their
+/// transaction: to report them could commit it too early, and to deny them could abort it after its commit.</para>
 /// </remarks>
 internal class AcceptorRole : Acceptor, ITransactionHolder
 {
     private readonly Dictionary<string, Dictionary<string, ProposeVote>> _bundles = new(StringComparer.Ordinal);
+
+    // The latest ballot of each transaction with stacked votes. A chain would take long to finish if each link waited for a repeat.
+    private readonly Dictionary<string, (RoleAddress From, IMessage Message)> _deferred = [];
     private readonly Queue<string> _order = new();
     private readonly NodeId _self;
     private readonly CommitSettings _settings;
@@ -75,6 +80,19 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             return; // forged: its participants or acceptors differ
         switch (message)
         {
+            case StoreBatch store when IsAdmitted && from.Role == Role.Coordinator:
+                OnBatch(now, from, store, effects);
+                break;
+            case Decide decide when IsAdmitted && from.Role == Role.Coordinator:
+                _votes.Resolve(VoteValue.NameOf(decide.Transaction), decide.Decision, effects);
+                break;
+            case PrepareVotes { Prepare.Ballot.Round: > 0 } or AcceptVotes when IsAdmitted
+                && _votes.Stacked(VoteValue.NameOf(((ITransactionMessage)message).Transaction)) is { } stacked
+                && Ended(VoteValue.NameOf(stacked.Transaction)) is null:
+                _deferred[VoteValue.NameOf(stacked.Transaction)] = (from, message);
+                foreach (var predecessor in stacked.After.Select(each => _votes.Find(each.Name)).OfType<Transaction>().Distinct())
+                    effects.Send(from, new NeedPredecessor(predecessor));
+                break;
             case ProposeVote { Transaction.IsSound: true } vote when IsAdmitted && vote.Transaction.Participants.Contains(from.Name):
                 OnVote(now, from, vote, effects);
                 break;
@@ -109,6 +127,12 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
                 _membership = status.Membership;
                 base.Receive(now, from, message, effects);
                 break;
+        }
+
+        foreach (var name in _deferred.Keys.Where(name => _votes.Stacked(name) is null).ToList())
+        {
+            if (_deferred.Remove(name, out var ballot))
+                Receive(now, ballot.From, ballot.Message, effects);
         }
     }
 
@@ -147,13 +171,56 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             new Collected(transaction, votes) { Details = [.. details] });
     }
 
+    private void OnBatch(TimeSpan now, RoleAddress from, StoreBatch store, Effects effects)
+    {
+        var ends = store.Batch.Ended.Where(end => end.Decision is not null && end.Serial.Coordinator == from.Node).ToList();
+        ends.ForEach(end => _bundles.Remove(end.Name));
+        var begun = store.Batch.Begun.Where(transaction => MayRegister(transaction) && IsUntouched(transaction)).ToList();
+        var prepared = new OrderedDictionary<string, YesVotes>();
+        foreach (var votes in store.Batch.Prepared.Where(votes => IsUntouched(votes.Transaction)))
+        {
+            // Votes are taken only with their predecessors, so that this acceptor hears of the ends of those, or can ask for them.
+            if (votes.After.All(each => prepared.ContainsKey(each.Name)))
+                prepared[VoteValue.NameOf(votes.Transaction)] = votes;
+        }
+
+        // A late batch must not bring back a condition that was resolved.
+        List<YesVotes> fresh = [.. prepared.Where(each => each.Value.After.Count == 0 || _votes.Stacked(each.Key) is null)
+            .Select(each => each.Value)];
+        foreach (var transaction in begun.Concat(fresh.Select(votes => votes.Transaction)))
+            _leftovers.Add(now, transaction);
+        if (begun.Count + fresh.Count + ends.Count > 0)
+            _votes.Store(new VoteBatch(begun, fresh, ends), effects);
+        if (store.Batch.Begun.Count + store.Batch.Prepared.Count > 0)
+            effects.SendWhenDurable(from, new BatchStored(store.Number, begun.ConvertAll(VoteValue.NameOf), [.. prepared.Keys]));
+
+        // A transaction with a history here gets the responses of a single one.
+        bool IsUntouched(Transaction transaction)
+        {
+            var name = VoteValue.NameOf(transaction);
+            if (!transaction.IsSound || transaction.Coordinator != from.Node || !transaction.Acceptors.Contains(_self)
+                || _votes.Find(name)?.Equals(transaction) == false)
+                return false;
+            var instances = VoteValue.InstancesOf(transaction);
+            if (Ended(name) is null && !MayHaveForgotten(transaction) && Array.TrueForAll(instances, IsOpen))
+                return true;
+            OnPrepare(now, from, new PrepareVotes(transaction, new SinglePaxos.Prepare(Ballot.Zero, instances)), effects);
+            if (Ended(name) is null && State.AcceptedIn(instances[0]) is not null)
+                Report(transaction, effects);
+            return false;
+        }
+    }
+
+    /// <summary>The hand-over from the former voters may be complete already.</summary>
+    private bool MayRegister(Transaction transaction) =>
+        _membership.Configuration == 0 || transaction.Acceptors.All(_membership.IsVoter) || _votes.Knows(transaction);
+
     private void OnPrepare(TimeSpan now, RoleAddress from, PrepareVotes prepare, Effects effects)
     {
         var transaction = prepare.Transaction;
         var isRegistration = prepare.Prepare.Ballot == Ballot.Zero && !_votes.Knows(transaction);
 
-        // The hand-over from the former voters may be complete already.
-        if (isRegistration && _membership.Configuration > 0 && !transaction.Acceptors.All(_membership.IsVoter))
+        if (isRegistration && !MayRegister(transaction))
             return;
         if (!TryBegin(now, from, transaction, effects))
             return;
@@ -229,6 +296,15 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             return;
         }
 
+        var position = transaction.Participants.IndexOf(from.Name);
+        if (_votes.Stacked(instance.Name) is { } stacked)
+        {
+            // A participant proposes a vote only when it is no longer stacked.
+            if (vote.Vote == Vote.Yes && stacked.After.Any(each => each.Participant == position))
+                _votes.Store(new([], [stacked with { After = [.. stacked.After.Where(each => each.Participant != position)] }], []), effects);
+            return;
+        }
+
         if (State.AcceptedIn(instance) is not null)
         {
             Report(transaction, effects);
@@ -236,6 +312,9 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         }
 
         var box = BundleOf(instance.Name);
+        // A participant of release 1.0 does not vote to the coordinator, which has the votes of the others.
+        if (_membership.Level >= Versions.Sixth && vote.Vote == Vote.Yes && vote.Detail?.Participant == position && !box.ContainsKey(from.Name))
+            effects.Send(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new Voted(transaction, Vote.Yes, null, vote.Detail));
         box[from.Name] = vote;
         if (vote.Vote != Vote.No
             && !transaction.Participants.All(p => box.ContainsKey(p)
@@ -251,14 +330,15 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         if (!_bundles.TryGetValue(name, out var bundle))
             return;
         var votes = transaction.Participants.Where(bundle.ContainsKey)
-            .Select(p => new Proposal(new InstanceId(name, p), VoteValue.Of(bundle[p].Vote, bundle[p].Reason))).Where(IsOpen).ToList();
+            .Select(p => new Proposal(new InstanceId(name, p), VoteValue.Of(bundle[p].Vote, bundle[p].Reason)))
+            .Where(vote => IsOpen(vote.Instance)).ToList();
         if (votes.Count > 0)
             Store(transaction, votes, effects);
         _bundles.Remove(name);
     }
 
-    /// <summary>Whether the instance has had no promise or vote since this vote arrived.</summary>
-    private bool IsOpen(Proposal vote) => State.PromisedIn(vote.Instance) == Ballot.Zero && State.AcceptedIn(vote.Instance) is null;
+    /// <summary>Whether the instance can still take a vote of ballot 0.</summary>
+    private bool IsOpen(InstanceId instance) => State.PromisedIn(instance) == Ballot.Zero && State.AcceptedIn(instance) is null;
 
     private void OnForget(ForgetVotes forget, Effects effects)
     {

@@ -1,8 +1,9 @@
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 
 /// <summary>
-/// A participant of Paxos Commit, the resource manager of the paper. Proposes its own vote at ballot 0 to every acceptor. When in doubt it
-/// asks the coordinator, and if that is silent, one node after another to finish the transaction.
+/// A participant of Paxos Commit, the resource manager of the paper. Proposes its own vote at ballot 0 to every acceptor, unless the
+/// coordinator does that in a batch. When in doubt it asks the coordinator, and if that is silent, one node after another to finish the
+/// transaction.
 /// </summary>
 /// <remarks>Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §4.</remarks>
 internal class Branch(string name, Transaction transaction, Operation operation, CommitSettings settings)
@@ -20,6 +21,19 @@ internal class Branch(string name, Transaction transaction, Operation operation,
 
     public override void SendVote(Vote vote, string? reason, Effects effects)
     {
+        if (IsBatched)
+            base.SendVote(vote, reason, effects);
+        else
+            Propose(vote, reason, effects);
+    }
+
+    /// <summary>An acceptor would take a stacked vote for a plain one.</summary>
+    protected virtual bool MayPropose => Below is null;
+
+    private void Propose(Vote vote, string? reason, Effects effects)
+    {
+        if (!MayPropose)
+            return;
         var proposal = new ProposeVote(Transaction, vote, reason, Detail);
         foreach (var acceptor in Reserves.Others(Transaction))
             effects.SendWhenDurable(acceptor, proposal);
@@ -49,7 +63,8 @@ internal class Branch(string name, Transaction transaction, Operation operation,
 
     protected override void InquireDecision(TimeSpan now, Effects effects)
     {
-        SendVote(Vote.Yes, reason: null, effects);
+        // The acceptors respond if the transaction has ended, or is forgotten.
+        Propose(Vote.Yes, reason: null, effects);
         if (AreVotersSilent(now))
             AskOtherParticipants(effects);
         if (IsCoordinatorSilent)

@@ -23,20 +23,16 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     Func<int, TimeSpan> backoff)
     : AtomicCommit.Coordinator(transaction, settings)
 {
-    private readonly TimeSpan _retryInterval = settings.RetryInterval;
     private readonly TimeSpan _patience = settings.ResponseTimeout;
     private readonly TimeSpan _longestSearch = settings.Patience;
     private readonly TimeSpan _suspicion = settings.SuspicionTimeout;
     private readonly string _name = VoteValue.NameOf(transaction);
-    private readonly Quorum _quorum = Quorum.Majority(transaction.Acceptors);
     private readonly SortedDictionary<InstanceId, HashSet<NodeId>> _voters = [];
     private readonly SortedDictionary<InstanceId, Value> _chosen = [];
     private readonly HashSet<NodeId> _registered = [];
     private readonly List<RoleAddress> _askers = [];
     private readonly SortedSet<NodeId> _acceptorsThatForgot = [];
     private readonly SortedSet<string> _participantsThatForgot = new(StringComparer.Ordinal);
-    private FastestQuorum? _fastest;
-    private AcceptorSet _reserves;
     private Attempt? _attempt;
     private Ballot _seen = Ballot.Zero;
     private TimeSpan _notBefore;
@@ -50,16 +46,19 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     protected override IReadOnlyCollection<string> Missing => _attempt is null && IsRegistered
         ? [.. Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p)))]
-        : [.. Transaction.Acceptors.Select(a => $"acceptor {a}")];
+        : Acceptors;
+
+    protected IReadOnlyCollection<string> Acceptors => [.. Transaction.Acceptors.Select(a => $"acceptor {a}")];
+
+    protected Quorum Quorum { get; } = Quorum.Majority(transaction.Acceptors);
+
+    protected bool HasTakenOver => _tookOverAt is not null;
 
     /// <summary>Whether the participants may be asked to prepare.</summary>
-    protected virtual bool IsRegistered => _quorum.IsPhase1(_registered);
+    protected virtual bool IsRegistered => Quorum.IsPhase1(_registered);
 
     private PrepareVotes Registration =>
         new(Transaction, new SinglePaxos.Prepare(Ballot.Zero, VoteValue.InstancesOf(Transaction)));
-
-    /// <summary>Begins with only a majority of the acceptors, if one is known to respond.</summary>
-    public void Prefer(TimeSpan now, FastestQuorum fastest) => (_fastest, _reserves) = (fastest, fastest.Reserves(now, Transaction));
 
     /// <summary>Finishes a transaction that another node began. Proposes an abort for each participant without a vote.</summary>
     public void TakeOver(TimeSpan now, Effects effects)
@@ -68,7 +67,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             return;
         _tookOverAt ??= now;
         IsObserving = false;
-        _attempt = new Attempt(nextBallot(_seen, effects), _quorum);
+        _attempt = new Attempt(nextBallot(_seen, effects), Quorum);
         foreach (var participant in Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p))))
             _attempt.Add(InstanceOf(participant), ValueWithoutVote(participant));
         SendNow(now, effects);
@@ -136,10 +135,10 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
                 _isQuestioned = true;
                 effects.Send(from, Registration);
                 break;
-            case NeedDecision:
+            case NeedDecision or NeedPredecessor:
                 if (MayTakeOver(now))
                     TakeOver(now, effects);
-                if (from.Role == Role.Coordinator && !_askers.Contains(from))
+                if ((from.Role == Role.Coordinator || message is NeedPredecessor) && !_askers.Contains(from))
                     _askers.Add(from);
                 if (!IsStuck(now) && from.Role != Role.CommitAcceptor)
                     effects.Send(from, new Waiting(Transaction.Id));
@@ -149,12 +148,10 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     protected override void Send(TimeSpan now, Effects effects)
     {
-        if (_attempt is not null || now - BegunAt >= _retryInterval)
-            _reserves = default;
         if (_attempt is null)
         {
             if (IsRegistered && Operations.Count > 0)
-                SendPrepare(now, Missing, effects, _reserves);
+                SendPrepare(now, Missing, effects);
             else if (IsCollecting(now))
                 SendToAcceptors(Registration, effects);
             else if (Deadline > now)
@@ -195,6 +192,12 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     protected override bool HasVoted(string participant) =>
         _chosen.TryGetValue(InstanceOf(participant), out var vote) && VoteValue.IsPrepared(vote);
 
+    protected void AddRegistration(TimeSpan now, NodeId acceptor, Effects effects)
+    {
+        if (!IsRegistered && _registered.Add(acceptor) && IsRegistered && _attempt is null)
+            SendNow(now, effects);
+    }
+
     private InstanceId InstanceOf(string participant) => new(_name, participant);
 
     private void OnRegistered(TimeSpan now, NodeId acceptor, Promise promise, Effects effects)
@@ -202,11 +205,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         // The acceptor has long had all votes that it needs. To wait for the timeout is useless then, and there may be none.
         if (_isQuestioned && promise.Instances.Any(i => i.Accepted is not null))
             Deadline = now;
-        if (IsRegistered || !_registered.Add(acceptor) || !IsRegistered || _attempt is not null)
-            return;
-        if (_reserves == default)
-            _fastest?.Record(now, _registered);
-        SendNow(now, effects);
+        AddRegistration(now, acceptor, effects);
     }
 
     private void OnCollected(NodeId from, Collected collected)
@@ -218,7 +217,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             if (!_voters.TryGetValue(instance, out var voters))
                 _voters.Add(instance, voters = []);
             voters.Add(from);
-            if (IsChosen(_quorum, voters))
+            if (IsChosen(Quorum, voters))
                 _chosen[instance] = value;
         }
     }
@@ -235,7 +234,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             Decide(now, AtomicCommit.Decision.Commit, reason: null, effects);
     }
 
-    private void Decide(TimeSpan now, Decision decision, string? reason, Effects effects, string? informed = null)
+    protected void Decide(TimeSpan now, Decision decision, string? reason, Effects effects, string? informed = null)
     {
         SetDecision(decision, reason);
         Deliver(now, Transaction.Participants.Where(p => p != informed), effects);
@@ -295,7 +294,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// <summary>Whether the acceptors may forget the votes when this leader says so.</summary>
     protected virtual bool MayClear => Transaction.Coordinator == self || IsCoordinatorRemoved;
 
-    private void Clear(Decision? decision, Effects effects)
+    protected virtual void Clear(Decision? decision, Effects effects)
     {
         if (MayClear)
             SendToAcceptors(new ForgetVotes(Transaction, decision, Reason), effects);
@@ -303,7 +302,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     private void SendToAcceptors(IMessage message, Effects effects)
     {
-        foreach (var acceptor in _reserves.Others(Transaction))
+        foreach (var acceptor in default(AcceptorSet).Others(Transaction))
             effects.SendWhenDurable(acceptor, message);
     }
 }

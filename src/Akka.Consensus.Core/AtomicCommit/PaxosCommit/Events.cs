@@ -31,4 +31,22 @@ internal sealed record VotesPromised(Transaction Transaction, Ballot Ballot, IRe
 /// <param name="Forgotten">For each coordinator, the serial number up to which transactions may have been forgotten.</param>
 internal sealed record VotesCheckpoint(IReadOnlyList<InstanceState> Instances, IReadOnlyList<Transaction> Transactions,
     IReadOnlyList<VotesEnded> Ended,
-    IReadOnlyList<SerialNumber> Forgotten) : ICheckpoint;
+    IReadOnlyList<SerialNumber> Forgotten) : ICheckpoint
+{
+    /// <summary>The votes that do not count yet.</summary>
+    public IReadOnlyList<YesVotes> Stacked { get; init; } = [];
+}
+
+/// <summary>The yes votes of all participants of a transaction, at ballot 0.</summary>
+/// <param name="Transaction">The transaction.</param>
+/// <param name="After">The predecessors. None of the votes counts until all these have committed.</param>
+internal sealed record YesVotes(Transaction Transaction, IReadOnlyList<Predecessor> After);
+
+/// <summary>The transaction on which a vote is stacked.</summary>
+/// <param name="Participant">The position of the participant that has cast the vote.</param>
+/// <param name="Name">The name of that transaction's instances.</param>
+internal readonly record struct Predecessor(int Participant, string Name);
+
+/// <summary>What an acceptor stores for many transactions of one coordinator. A predecessor is listed before the votes on it.</summary>
+internal sealed record VoteBatch(IReadOnlyList<Transaction> Begun, IReadOnlyList<YesVotes> Prepared, IReadOnlyList<VotesEnded> Ended)
+    : IEvent;

@@ -1,7 +1,7 @@
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 
 /// <summary>
-/// The majority of acceptors that has just responded first. Attempts use only these, until a message must be repeated. For the other
+/// The majority of acceptors that has just responded first. Batches use only these, until a message must be repeated. For the other
 /// acceptors that is the same as lost messages, so it is safe. Not thread-safe.
 /// </summary>
 /// <remarks>Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §4.2.</remarks>
@@ -15,10 +15,10 @@ internal sealed class FastestQuorum(CommitSettings settings)
     public void Record(TimeSpan now, IEnumerable<NodeId> nodes) =>
         (_nodes, _until, _isProbing) = ([.. nodes], now + settings.RetryInterval, false);
 
-    /// <summary>The acceptors that a new attempt leaves out; none if no majority of them has responded lately.</summary>
+    /// <summary>The acceptors that a new batch leaves out; none if no majority of them has responded lately.</summary>
     public AcceptorSet Reserves(TimeSpan now, Transaction transaction)
     {
-        // One attempt asks all acceptors again. Those that begin before its answers need not.
+        // One batch asks all acceptors again. Those that begin before its answers need not.
         if (now >= _until && !_isProbing)
         {
             (_until, _isProbing) = (_until + settings.RetryInterval, true);

@@ -16,6 +16,12 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 //   too late  leader --PrepareVotes, AcceptVotes--> acceptor --Concluded, Unknown--> leader
 //             participant --ProposeVote--> acceptor --Decide, Unknown--> participant
 //   leftovers acceptor that has kept votes for too long --NeedDecision--> the transaction's coordinator, and that of its own node
+//
+// From format 6 on, the leader of an attempt proposes ballot 0 itself, together with that of other attempts.
+//
+//   phase 1   leader --Prepare--> participants --Voted--> leader
+//   acceptors leader --StoreBatch--> acceptors --BatchStored--> leader       registrations, yes votes and ends, in one row
+//   stacked   acceptor that is asked about a stacked vote --NeedPredecessor--> the asking leader --Decide--> acceptor
 
 /// <summary>Phase 2a of ballot 0: a participant proposes its own vote.</summary>
 internal sealed record ProposeVote(Transaction Transaction, Vote Vote, string? Reason, VoteDetail? Detail = null) : ITransactionMessage;
@@ -46,3 +52,18 @@ internal sealed record ForgetVotes(Transaction Transaction, Decision? Decision, 
 /// <param name="Decision">The outcome.</param>
 /// <param name="Reason">The reason for an abort.</param>
 internal sealed record Concluded(string Name, Decision Decision, string? Reason) : IMessage;
+
+/// <summary>Asks an acceptor to store a batch. The number only paces the batches.</summary>
+internal sealed record StoreBatch(long Number, VoteBatch Batch) : IMessage;
+
+/// <summary>An acceptor has durably stored these parts of a batch. For any other, it sends what it would for a single transaction.</summary>
+/// <param name="Number">The batch.</param>
+/// <param name="Begun">The names of the transactions that are registered.</param>
+/// <param name="Prepared">The names of the transactions whose votes are accepted, if their predecessors commit.</param>
+internal sealed record BatchStored(long Number, IReadOnlyList<string> Begun, IReadOnlyList<string> Prepared) : IMessage;
+
+/// <summary>A coordinator's message to itself. Whatever has arrived before it shares the batch.</summary>
+internal sealed record BatchDue : IMessage;
+
+/// <summary>An acceptor needs this transaction's decision, before it can answer about votes that are stacked on it.</summary>
+internal sealed record NeedPredecessor(Transaction Transaction) : ITransactionMessage;

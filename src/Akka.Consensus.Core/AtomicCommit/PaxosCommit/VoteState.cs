@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
@@ -10,6 +11,7 @@ internal class VoteState : AcceptorState
     private readonly SortedDictionary<string, Transaction> _open = new(StringComparer.Ordinal);
     private readonly ForgottenSerials _forgotten;
     private readonly RecentOutcomes<string, VotesEnded> _ended;
+    private readonly Dictionary<string, YesVotes> _stacked = [];
     private readonly List<Transaction> _toDrop = [];
     private bool _hasWritten;
 
@@ -34,6 +36,9 @@ internal class VoteState : AcceptorState
 
     /// <summary>The transaction with this instance name, if promises or votes of it are stored; otherwise null.</summary>
     public Transaction? Find(string name) => _open.GetValueOrDefault(name);
+
+    /// <summary>The votes of this transaction, if they wait for a predecessor's outcome; otherwise null.</summary>
+    public YesVotes? Stacked(string name) => _stacked.GetValueOrDefault(name);
 
     /// <summary>Whether a promise or a vote of the transaction is stored.</summary>
     public bool Knows(Transaction transaction) => _open.ContainsKey(VoteValue.NameOf(transaction))
@@ -66,12 +71,18 @@ internal class VoteState : AcceptorState
             case VotesCheckpoint kept:
                 Restore(kept.Instances);
                 _open.Clear();
+                _stacked.Clear();
                 foreach (var transaction in kept.Transactions)
                     Begin(transaction);
                 _ended.Clear();
                 _forgotten.Restore(kept.Forgotten);
                 foreach (var ended in kept.Ended)
                     Apply(ended);
+                foreach (var votes in kept.Stacked)
+                    Apply(votes);
+                break;
+            case VoteBatch batch:
+                Apply(batch);
                 break;
             case VotesAccepted accepted:
                 Begin(accepted.Transaction);
@@ -83,7 +94,7 @@ internal class VoteState : AcceptorState
                 break;
             case Forgotten forgotten:
                 foreach (var instance in forgotten.Instances)
-                    _open.Remove(instance.Name);
+                    Close(instance.Name);
                 base.Recover(stored);
                 break;
             default:
@@ -98,9 +109,26 @@ internal class VoteState : AcceptorState
     /// <summary>Stores a transaction that has no promises or votes yet.</summary>
     public void Register(Transaction transaction, Effects effects)
     {
-        var registered = new VotesPromised(transaction, Ballot.Zero, [VoteValue.InstanceOf(transaction, transaction.Participants[0])]);
+        var registered = RegistrationOf(transaction);
         effects.Persist(registered);
         Recover(registered);
+    }
+
+    /// <summary>Stores a batch in one row. None of its transactions may have a vote or a promise above ballot 0.</summary>
+    public void Store(VoteBatch batch, Effects effects)
+    {
+        Apply(batch);
+        effects.Persist(batch);
+        if (IsCheckpointDue)
+            Checkpoint(effects);
+        _hasWritten = true;
+    }
+
+    /// <summary>Stores what the outcome of a transaction means for the votes that are stacked on it.</summary>
+    public void Resolve(string predecessor, Decision decision, Effects effects)
+    {
+        if (ConsequencesOf(predecessor, decision) is { } batch)
+            Store(batch, effects);
     }
 
     /// <summary>A transaction has ended: stores its outcome. Its votes stay until <see cref="DropEnded"/>.</summary>
@@ -129,7 +157,7 @@ internal class VoteState : AcceptorState
     {
         List<InstanceId> instances = [.. transactions.SelectMany(VoteValue.InstancesOf)];
         foreach (var instance in instances)
-            _open.Remove(instance.Name);
+            Close(instance.Name);
         Forget(instances, effects);
     }
 
@@ -140,13 +168,79 @@ internal class VoteState : AcceptorState
         new VotesAccepted(_open[proposals[0].Instance.Name], ballot, proposals);
 
     protected override ICheckpoint NewCheckpoint(IReadOnlyList<InstanceState> instances) =>
-        new VotesCheckpoint(instances, [.. _open.Values], [.. _ended.Items], _forgotten.Items);
+        new VotesCheckpoint(instances, [.. _open.Values], [.. _ended.Items], _forgotten.Items) { Stacked = [.. _stacked.Values] };
 
+    /// <summary>Whether votes do not count yet.</summary>
+    protected virtual bool AreConditional(YesVotes votes) => votes.After.Count > 0;
+
+    /// <summary>A transaction with a vote on an aborted one can never commit, because that vote counts at no acceptor.</summary>
+    protected virtual VoteBatch? ConsequencesOf(string predecessor, Decision decision)
+    {
+        List<YesVotes>? above = null;
+        foreach (var votes in _stacked.Values)
+        {
+            for (var i = 0; i < votes.After.Count; i++)
+            {
+                if (votes.After[i].Name == predecessor && above?[^1] != votes)
+                    (above ??= []).Add(votes);
+            }
+        }
+
+        return above is null ? null : decision == Decision.Commit
+            ? new([], above.ConvertAll(votes => votes with { After = [.. votes.After.Where(each => each.Name != predecessor)] }), [])
+            : new([], [], above.ConvertAll(votes => new VotesEnded(VoteValue.NameOf(votes.Transaction), votes.Transaction.SerialNumber,
+                Decision.Abort, VoteChains.Cascade)));
+    }
+
+    private static VotesPromised RegistrationOf(Transaction transaction) =>
+        new(transaction, Ballot.Zero, [VoteValue.InstanceOf(transaction, transaction.Participants[0])]);
+
+    private void Close(string name)
+    {
+        _open.Remove(name);
+        _stacked.Remove(name);
+    }
+
+    private void Apply(VoteBatch batch)
+    {
+        foreach (var transaction in batch.Begun)
+            Recover(RegistrationOf(transaction));
+        foreach (var votes in batch.Prepared)
+            Apply(votes);
+        foreach (var ended in batch.Ended)
+        {
+            Apply(ended);
+            if (Find(ended.Name) is { } open)
+                Recover(new Forgotten(VoteValue.InstancesOf(open)));
+        }
+    }
+
+    private void Apply(YesVotes votes)
+    {
+        var (transaction, name) = (votes.Transaction, VoteValue.NameOf(votes.Transaction));
+        if (AreConditional(votes))
+        {
+            _stacked[name] = votes;
+            Recover(RegistrationOf(transaction));
+            return;
+        }
+
+        _stacked.Remove(name);
+        Recover(new VotesAccepted(transaction, Ballot.Zero,
+            Array.ConvertAll(VoteValue.InstancesOf(transaction), instance => new Proposal(instance, VoteValue.Of(AtomicCommit.Vote.Yes, reason: null)))));
+    }
+
+    /// <summary>The votes on an ended transaction are resolved at once, because its outcome will be forgotten.</summary>
     private void Apply(VotesEnded ended)
     {
-        if (ended.Decision is null)
+        if (ended.Decision is not { } decision)
+        {
             _forgotten.Add(ended.Serial);
-        else
-            _ended.Add(ended);
+            return;
+        }
+
+        _ended.Add(ended);
+        if (ConsequencesOf(ended.Name, decision) is { } consequences)
+            Apply(consequences);
     }
 }

@@ -28,7 +28,9 @@ internal sealed record RequestTag(UInt128 Key, ulong Digest, long Timestamp, boo
 internal sealed record Preparing(Transaction Transaction) : ITransactionMessage;
 
 /// <summary>An older request waits for this attempt.</summary>
-internal sealed record Wound(Transaction Transaction) : ITransactionMessage;
+/// <param name="Transaction">The attempt.</param>
+/// <param name="Timestamp">That of the waiting request.</param>
+internal sealed record Wound(Transaction Transaction, long Timestamp = 0) : ITransactionMessage;
 
 /// <summary>Asks a voter to fetch what a participant remembers of a request.</summary>
 /// <param name="Client">The client.</param>

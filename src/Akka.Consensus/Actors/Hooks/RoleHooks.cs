@@ -13,6 +13,9 @@ internal class RoleHooks
     /// <returns>Whether the message was handled.</returns>
     public virtual bool Receive(TimeSpan now, object message, IActorRef sender, Effects effects) => false;
 
+    /// <returns>Whether the hooks send the message, instead of the router.</returns>
+    public virtual bool TrySend(RoleAddress to, IMessage message) => false;
+
     /// <summary>Called for a message that was refused because of its stamp. Its sender is not verified.</summary>
     public virtual void Refused(Packet packet, IActorRef sender)
     {

@@ -40,6 +40,7 @@ internal sealed class Peers
         };
         Routes = new Routes(system, settings.Group, gates);
         Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
+        Frames = new ParticipantFrames(this);
     }
 
     /// <summary>The name of the group.</summary>
@@ -71,6 +72,8 @@ internal sealed class Peers
 
     /// <summary>The way to the participants of transactions.</summary>
     public ParticipantRoutes Participants { get; }
+
+    public ParticipantFrames Frames { get; }
 
     /// <summary>The voters as far as this process knows, ordered by id. A process that is only a client may include others.</summary>
     public ImmutableArray<NodeId> Voters => Current is { IsKnown: true } membership

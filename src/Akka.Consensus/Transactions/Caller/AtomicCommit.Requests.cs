@@ -48,7 +48,7 @@ public sealed partial class AtomicCommit
         RequestTrace? trace, CancellationToken cancellationToken)
     {
         var execution = NewExecution(request, timeout);
-        var step = execution.Start();
+        var step = execution.Start(Clock.Now);
         InDoubt? latest = null;
         while (step is Step.Attempt next)
         {

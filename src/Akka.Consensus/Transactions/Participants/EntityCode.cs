@@ -31,6 +31,9 @@ internal interface IEntityActor<TState>
     /// <inheritdoc cref="OwnEventChecks{TState}.MissingTags"/>
     string? MissingTags { get; }
 
+    /// <inheritdoc cref="IEntityCode{TState}.MayHoldReads"/>
+    bool MayHoldReads { get; }
+
     bool MayChangeStateInPlace { get; }
 
     bool MayOperationsInterfere { get; }
@@ -70,6 +73,8 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     public bool ChangesInPlace { get; private set; }
 
     public bool MayInterfere => actor.MayOperationsInterfere;
+
+    public bool MayHoldReads => actor.MayHoldReads;
 
     public IDisposable Enter(PrepareBranch prepare) => traces.EnterPrepare(prepare.Transaction.Id);
 

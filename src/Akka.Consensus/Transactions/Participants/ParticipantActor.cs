@@ -213,9 +213,17 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         // Become replaces OnCommand, and transactions must continue in each behavior.
         return base.AroundReceive(command =>
         {
-            var isHandled = Handle(command) || receive(command);
-            Execute();
-            return isHandled;
+            try
+            {
+                var isHandled = Handle(command) || receive(command);
+                Execute();
+                return isHandled;
+            }
+            catch (EntityStateException)
+            {
+                _host.TryExecute(); // a commit that cannot be applied is stored, so that no later instance serves a state without it
+                throw;
+            }
         }, message);
     }
 
@@ -353,7 +361,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                     turn.Go();
                 return true;
             case Packet packet when !Wiring.Authorizes(packet, Sender):
-                Context.LogRefusal(packet, LogLimit.Of(Context.System), Consensus.Get(Context.System).Peers.Senders);
+                // After a rebalancing, another process may return a message of this node's coordinator, which repeats it.
+                if (packet.From != new RoleAddress(Core.Role.Coordinator, Wiring.Settings.NodeId.Value))
+                    Context.LogRefusal(packet, LogLimit.Of(Context.System), Consensus.Get(Context.System).Peers.Senders);
                 return true;
             case Packet packet:
                 Role.ObserveWallClock(RequestTags.WallClock - Clock.Now, Output);

@@ -50,13 +50,18 @@ internal sealed class ParticipantWiring
     public bool Authorizes(Packet packet, IActorRef sender)
     {
         var self = new RoleAddress(Role.Participant, StableName is { } stable && packet.To?.Name == stable ? stable : Name);
-        return packet.Message is not ClientMessage
-            && SenderCheck.Passes(packet.From, _consensus.Peers.Senders.OriginOf(packet, sender, self), packet.Message);
+        if (packet.Message is ClientMessage or Frame
+            || !SenderCheck.Passes(packet.From, _consensus.Peers.Senders.OriginOf(packet, sender, self), packet.Message))
+            return false;
+        _consensus.Peers.Frames.Observe(packet);
+        return true;
     }
 
     /// <summary>Sends a message from the participant. If it cannot be sent it is lost, and a retry follows.</summary>
     public void Send(string name, RoleAddress to, IMessage message)
     {
+        if (_consensus.Peers.Frames.TryAdd(name, to, message))
+            return;
         var hasRelay = !_consensus.Transactions.IsNobody();
         var packet = new Packet(new RoleAddress(Role.Participant, name), message) { HasRelay = hasRelay }.Local().For(to);
         if (to.Role == Role.Participant)

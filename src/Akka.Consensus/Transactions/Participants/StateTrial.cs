@@ -24,7 +24,8 @@ internal sealed class StateTrial<TState>(IEntityActor<TState> actor, Participant
     public (bool IsFinal, Operation? Value) DescribeRefusal(Transaction transaction) =>
         (_refusal?.IsFinal != false, wiring.WriteResult(transaction, _refusal?.Value));
 
-    public TState Apply(Func<object> operation) => Try(state => actor.Apply(state, operation()));
+    public TState Apply(IReadOnlyList<Func<object>> operations) =>
+        Try(first => operations.Aggregate(first, (state, operation) => actor.Apply(state, operation())));
 
     public Operation? Run(Branch branch, Func<object> operation, bool isWrite) => wiring.WriteResult(branch.Transaction, Try(state =>
     {

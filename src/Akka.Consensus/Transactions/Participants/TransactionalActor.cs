@@ -37,6 +37,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private readonly OwnEventChecks<TState> _ownEvents;
     private readonly CommandQueue<TState> _commands;
     private readonly HookBarrier _barrier;
+    private readonly HeldReads _reads;
     private readonly Erasure _erasure;
     private readonly StoreRequests _requests;
     private readonly bool _appliesFormerEvents;
@@ -63,6 +64,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters, _ownEvents);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
+        _reads = new HeldReads(_core.Reads, redelivery);
         _erasure = new Erasure(this, OwnRecovery, Snapshots, OwnJournal);
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
@@ -143,6 +145,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     bool IEntityActor<TState>.IsInSnapshot => OwnRecovery.IsInSnapshot;
 
     string? IEntityActor<TState>.MissingTags => _ownEvents.MissingTags;
+
+    bool IEntityActor<TState>.MayHoldReads => !_hasHook && EventTags is not { Count: > 0 };
 
     bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
 
@@ -348,7 +352,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
-        message = CommandQueue<TState>.Unwrap(message);
+        var isRead = _reads.Takes(message) && !CommandQueue<TState>.IsSignal(message);
+        message = CommandQueue<TState>.Unwrap(HeldReads.Unwrap(message));
         if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr
             && !OwnJournal.Awaits(row.Payload) && _ownEvents.FindEffect(row.Payload, _core.State) is { } problem)
         {
@@ -357,9 +362,11 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         }
 
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
-        var isHandled = _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
+        var isHandled = isRead ? Divert(() => _reads.Hold(message, Output))
+            : _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
             : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
+        _reads.Release();
         _commands.AnnounceTurn();
         return isHandled;
     }
@@ -415,6 +422,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     private void Abandon()
     {
+        _reads.Abandon();
         _barrier.Release();
         _commands.Abandon();
         _erasure.Abandon();

@@ -17,12 +17,19 @@ internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self,
     private readonly CoordinatorAges _ages = new();
     private Task _diagnosis = Task.CompletedTask;
 
+    public required CoordinatorFrames Frames { get; init; }
+
     public override void Ticked(TimeSpan now)
     {
         active.Update(_name, _ages.Update(now, coordinator.Active));
         if (_diagnosis.IsCompleted && coordinator.ParticipantBackoff.TakeSuspects(now, MaxSuspects) is [_, ..] suspects)
             _diagnosis = DiagnoseAsync(suspects);
     }
+
+    public override bool TrySend(RoleAddress to, IMessage message) => Frames.TryAdd(to, message);
+
+    public override bool Receive(TimeSpan now, object message, IActorRef sender, Effects effects) =>
+        Frames.Receive(now, message, sender, effects);
 
     public override void Stopped() => active.Forget(_name);
 

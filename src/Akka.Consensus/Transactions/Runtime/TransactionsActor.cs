@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Support;
@@ -45,6 +46,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         _settings = settings;
         _active = active;
         _peers = peers;
+        peers.Frames.Start(Self, _system.Provider.DefaultAddress);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -66,6 +68,8 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
             OnTick();
         else if (message is Event.Error { Cause: ActorInitializationException { Actor: { } actor } failure })
             ParticipantFailures.Of(_system).AddFailedCreation(actor, failure);
+        else if (message is Packet { Message: Frame frame } framed)
+            _peers.Frames.Deliver(framed, frame, Sender);
         else if (message is Packet { RelayTo: not null } relayed)
             _peers.Participants.Relay(relayed, Sender);
         else if (message is Packet { Message: ListTransactions asked } packet)

@@ -42,7 +42,7 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         if (call.Kind == CallKind.Commit)
             Commit(call);
         else
-            Do(call, execution, call.Kind == CallKind.Execute ? execution.Start() : execution.Find(now));
+            Do(call, execution, call.Kind == CallKind.Execute ? execution.Start(now) : execution.Find(now));
         Continue(now, effects);
     }
 
@@ -200,7 +200,8 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
     {
         if (_state.TakeSerial(_now) is not { } taken)
         {
-            Ask(call, first: null, (_, number) => new TakeSerial(self, number, IsBlock: true), TimeSpan.MaxValue, reply =>
+            var first = shop.Plan.IsHot && shop.Random.Percent(90) ? shop.Bank.Plan.NodeIds[0] : (NodeId?)null;
+            Ask(call, first, (_, number) => new TakeSerial(self, number, IsBlock: true), TimeSpan.MaxValue, reply =>
             {
                 _state.Refill(_now, (SerialTaken)reply!);
                 Place(call, then);

@@ -17,6 +17,8 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
 
     public override IReadOnlyList<(string Key, TransactionId Writer)> Writes => _entity.State.Items;
 
+    public bool MayHoldReads => true;
+
     public bool MayInterfere => plan.Interference > 0;
 
     /// <summary>Those of the latest instance.</summary>
@@ -26,11 +28,11 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
     public Dictionary<string, TransactionCall> CommandHistory { get; } = [];
 
     /// <summary>The core of the next instance.</summary>
-    public IRole NewCore(ParticipantRole role)
+    public IRole NewCore(ParticipantRole role, bool isFormerRelease)
     {
         _entity = cores.NewEntity(role, this);
         Commands = new EntityCommands(Host, _entity, cores.NewCommands(role, _entity, plan.CommandTimeout), CommandHistory);
-        return new Instance(_entity);
+        return new Instance(_entity, isFormerRelease);
     }
 
     public IDisposable Enter(PrepareBranch prepare)
@@ -110,9 +112,11 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
         .FirstOrDefault(older => (older.IsWrite || access.IsWrite) && older.Keys.Any(access.Keys.Contains))?.Branch.Transaction.Id;
 
     /// <summary>Like the actor, the entity reads its journal itself, from the last checkpoint.</summary>
-    internal sealed class Instance(EntityCore<WriteHistory> core) : IRole
+    internal sealed class Instance(EntityCore<WriteHistory> core, bool isFormerRelease) : IRole
     {
         public ParticipantRole Role => core.Role;
+
+        public EntityCore<WriteHistory> Core => core;
 
         public Pace Pace => core.Pace;
 
@@ -122,7 +126,8 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
 
         public void Start(TimeSpan now, Effects effects) => core.Start(now, effects);
 
-        public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => core.Receive(now, from, message, effects);
+        public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => core.Receive(now, from,
+            isFormerRelease && message is Prepare prepare ? prepare with { IsBatched = false, MayStack = false } : message, effects);
 
         public void Tick(TimeSpan now, Effects effects) => core.Tick(now, effects);
     }
@@ -148,10 +153,15 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
             return reason is not null ? Vote.No : access.IsWrite ? Vote.Yes : Vote.ReadOnly;
         }
 
-        public (bool IsFinal, Operation? Value) DescribeRefusal(Transaction transaction) =>
-            (entity.Random.Percent(50), RequestOracles.RefusalBy(entity.Host.Address.Name));
+        public (bool IsFinal, Operation? Value) DescribeRefusal(Transaction transaction)
+        {
+            if (state.Items is [.., { Writer.Value: null }])
+                entity.World.Violate(RequestOracles.TrueOutcome, $"{entity.Host.Name} refuses {transaction.Id} for an undecided state");
+            return (entity.Random.Percent(50), RequestOracles.RefusalBy(entity.Host.Address.Name));
+        }
 
-        public WriteHistory Apply(Func<object> operation) => state.Write(default, (Access)operation());
+        public WriteHistory Apply(IReadOnlyList<Func<object>> operations) =>
+            operations.Aggregate(state, (before, operation) => before.Write(default, (Access)operation()));
 
         public Operation? Run(Branch branch, Func<object> operation, bool isWrite)
         {

@@ -28,7 +28,7 @@ internal static class EntityMutants
 
     private class Unchecked(ParticipantRole role, IEntityCode<WriteHistory> code) : EntityCore<WriteHistory>(role, code, new([]))
     {
-        protected override bool AreFree(IReadOnlyList<string> keys, bool isWrite) => true;
+        protected override bool AreFree(IReadOnlyList<string> keys, bool isWrite, Branch? top) => true;
     }
 
     private sealed class NeverExclusive(ParticipantRole role, IEntityCode<WriteHistory> code) : Unchecked(role, code)

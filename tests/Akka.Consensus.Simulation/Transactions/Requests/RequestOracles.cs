@@ -71,8 +71,17 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        if (message is Wound)
-            World.Probes.Hit(RequestProbe.Wounded);
+        RequestProbe? probe = message switch
+        {
+            Wound => RequestProbe.Wounded,
+            Voted { Reason: VoteChains.Cascade } => RequestProbe.StackedVoteWasAborted,
+            Voted { After: not null } => RequestProbe.VoteWasStacked,
+            Voted when from.Address.Role == Role.CommitAcceptor => RequestProbe.VoteOfAFormerReleaseWasPassedOn,
+            Core.AtomicCommit.PaxosCommit.NeedPredecessor => RequestProbe.AcceptorAskedForAPredecessor,
+            _ => null,
+        };
+        if (probe is { } reached)
+            World.Probes.Hit(reached);
     }
 
     public override void BecameDurable(RoleHost role, IEvent change)

@@ -27,6 +27,12 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
     /// <summary>The percentage of new calls that cancel a running call with an id, and repeat it.</summary>
     public int Cancellations { get; init; }
 
+    /// <summary>Whether bursts of calls go to one coordinator, and some of its batches reach only one acceptor.</summary>
+    public bool IsHot { get; init; }
+
+    /// <summary>Whether the first participant ignores what format 6 adds to a prepare, as one of release 1.0 does.</summary>
+    public bool HasFormerRelease { get; init; }
+
     public bool HasMoves { get; init; }
 
     /// <summary>The longest pause between two commands for one entity; 0 for no commands.</summary>
@@ -79,7 +85,18 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             OldIdRetention = random.Pick([TimeSpan.FromSeconds(5), settings.OldIdRetention]),
             MaxOldIds = random.Pick([4, 16, settings.MaxOldIds, settings.MaxOldIds]),
         };
-        return plan with { Commit = plan.Commit with { Settings = settings } };
+        plan = plan with
+        {
+            Commit = plan.Commit with { Settings = settings, HasBatches = random.Percent(80) },
+            HasFormerRelease = random.Percent(15),
+        };
+        return !random.Percent(30) ? plan : plan with
+        {
+            IsHot = true,
+            Databases = 0,
+            Keys = Math.Min(plan.Keys, 4),
+            Commit = plan.Commit with { Protocol = CommitProtocol.PaxosCommit, Nodes = 3, Failures = 1, HasBatches = true, Clients = 2 },
+        };
     }
 
     public IEnumerable<string> Describe() =>
@@ -88,6 +105,8 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
         $"{Commit.Protocol}: {Commit.Nodes} nodes, {Commit.Clients} clients, {Commit.Participants} participants with {Keys} keys each; "
             + $"{Databases} are databases{(HasMoves ? ", and the others move" : "")}",
         $"{Repeats} % repeats, {Commit.Reuses} % reused ids, {PlainCommits} % plain commits, {Interference} % of writes interfere",
+        $"{(Commit.HasBatches ? "batches" : "no batches")}, {(IsHot ? "one coordinator" : "any coordinator")}, "
+            + $"{(HasFormerRelease ? "one" : "no")} participant of release 1.0",
         $"{Cancellations} % of the calls replace a cancelled one",
         CommandPause == 0 ? "no commands" : $"a command within each {CommandPause / Ms} ms, which may wait for {CommandTimeout}",
         $"{Commit.Settings.MaxWaitingCalls} may wait; ids stay for {Commit.Settings.IdRetention} "

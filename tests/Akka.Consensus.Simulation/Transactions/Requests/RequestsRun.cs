@@ -45,7 +45,12 @@ internal sealed class RequestsRun
         faults.Begin();
         var expiry = new ExpiryOracles(_shop);
         _shop.Bank.Group.Observers.Add(expiry);
-        _shop.Clients.ForEach(client => Repeat(Commit.ThinkMax, () => Submit(client)));
+        _shop.Bank.Group.Observers.AddRange([new EarlyReads(_shop), new TornBatches(_shop)]);
+        _shop.Clients.ForEach(client => Repeat(Commit.ThinkMax * (_plan.IsHot ? 3 : 1), () =>
+        {
+            for (var burst = _plan.IsHot ? MaxPending : 1; burst > 0; burst--)
+                Submit(client);
+        }));
         _shop.Resources.ForEach(resource => Repeat(4 * Schedule.Second,
             () => resource.Host.Call<IRole>((_, _, effects) => effects.Persist(resource.CheckpointOf(resource.Host.Participant!)))));
         Repeat(4 * Schedule.Second, ReportFalseFault);

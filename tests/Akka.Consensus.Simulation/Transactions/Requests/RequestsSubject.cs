@@ -22,6 +22,11 @@ internal enum RequestProbe
     LateMessageWasSealed,
     CommandWaited,
     CommandWasRefused,
+    VoteWasStacked,
+    StackedVoteWasAborted,
+    AcceptorAskedForAPredecessor,
+    VoteOfAFormerReleaseWasPassedOn,
+    ReadWaitedForACommit,
 }
 
 /// <summary><c>ExecuteAsync</c>. The bank's checkers run too, but their mutants are in <see cref="TransactionsSubject"/>.</summary>
@@ -38,10 +43,10 @@ internal sealed class RequestsSubject : Subject
     [
         RequestOracles.Serializable, RequestOracles.Once, RequestOracles.TrueOutcome, RequestOracles.OldestFirst, SilenceRun.Oracle,
         Liveness.Rule(RequestOracles.CallsEnd),
-        ExpiryOracles.NeverApplied, Liveness.Rule(ExpiryOracles.Shrinks),
+        ExpiryOracles.NeverApplied, Liveness.Rule(ExpiryOracles.Shrinks), EarlyReads.Oracle,
     ];
 
-    public override IReadOnlyList<Mutant> Mutants { get; } = [.. RequestMutants.All, .. ExpiryMutants.All];
+    public override IReadOnlyList<Mutant> Mutants { get; } = [.. RequestMutants.All, .. ExpiryMutants.All, .. BatchMutants.All];
 
     public override RunResult Run(RunRequest request) => request.Seed % 50 == 3
         ? new SilenceRun(request, new RequestCores()).Run(request.Seed)

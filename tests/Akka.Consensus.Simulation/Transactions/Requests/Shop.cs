@@ -10,7 +10,7 @@ internal sealed class Shop
 
     public Shop(World world, RequestsPlan plan, RequestCores cores)
     {
-        var commit = plan.Commit;
+        var commit = (Plan = plan).Commit;
         Random = new Prng(world.RandomSeed, RandomStream.Applications);
         Bank = new Bank(world, commit with { Participants = 0, Clients = 0, IsOneJournal = true }, cores.Others);
         Oracles = new RequestOracles(Bank, plan.HasMoves);
@@ -26,7 +26,7 @@ internal sealed class Shop
             IRole NewCore()
             {
                 var role = cores.NewParticipant(name, commit.Settings, isEntity);
-                return entity?.NewCore(role) ?? role;
+                return entity?.NewCore(role, isFormerRelease: plan.HasFormerRelease && index == 0) ?? role;
             }
         }
 
@@ -34,6 +34,8 @@ internal sealed class Shop
         foreach (var id in Enumerable.Range(1, commit.Clients).Select(i => new ClientId($"c{i}")))
             Clients.Add(Bank.Group.Add(world.AddClient(id.Value), RoleAddress.Client(id), () => new Caller(this, id, cores), _ => { }));
     }
+
+    public RequestsPlan Plan { get; }
 
     public Bank Bank { get; }
 

@@ -21,6 +21,8 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     private Abort? _abort;
     private string? _lastConflict;
     private Phase _phase = Phase.Asking;
+    private TimeSpan _repeatUntil = TimeSpan.MinValue;
+    private bool _mayRepeat;
     private int _retries;
     private int _timeouts;
     private int _barrierLookups;
@@ -62,8 +64,10 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
     public static string ExplainOwn(Abort abort) => $"{abort.Reason.TrimEnd('.')}. {OnlyThisCall}";
 
     /// <summary>Carries out the request. Without this, the execution only completes the outcome of an earlier attempt.</summary>
-    public Step Start()
+    public Step Start(TimeSpan now)
     {
+        // Half the retention allows for the participants' clocks.
+        _repeatUntil = _request.IsRepeatable ? Deadline.After(now, settings.IdRetention / 2) : TimeSpan.MinValue;
         _phase = Phase.Attempting;
         return NextAttempt(TimeSpan.Zero);
     }
@@ -103,7 +107,7 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
                     (_request, _lastConflict) = (_request with { HadConflict = true }, _abort.Reason);
                 return _abort.Cause == AbortCause.Timeout ? new Step.Diagnose(attempt) : OnAbort(now, _abort);
             case OutcomeForgotten:
-                _phase = Phase.Recalling;
+                (_mayRepeat, _phase) = (_phase == Phase.Attempting, Phase.Recalling);
                 return Lookup(now);
             default:
                 return new Step.InDoubt();
@@ -216,9 +220,20 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         _ when now < deadline && silent.Except(_skipped).ToList() is [var awaited, ..] => new Step.Await(awaited),
         Phase.GivingUp => new Step.InDoubt(_abort),
         _ when silent.Count > 0 => new Step.InDoubt(),
+        Phase.Recalling when _mayRepeat && now < _repeatUntil => RepeatForgotten(now),
         Phase.Recalling => new Step.Forgotten(),
         _ => new Step.NotFound(),
     };
+
+    /// <summary>
+    /// At a high rate, voters forget an attempt within seconds. A commit would have left receipts, which are too young to have expired, and
+    /// no participant has one. So the attempt counts as aborted.
+    /// </summary>
+    private Step RepeatForgotten(TimeSpan now)
+    {
+        (_mayRepeat, _phase) = (false, Phase.Attempting);
+        return OnAbort(now, new Abort(AbortCause.None, Participant: null, "the voters have forgotten an attempt that had not committed"));
+    }
 
     private Step.Aborted GiveUp(int? silent)
     {

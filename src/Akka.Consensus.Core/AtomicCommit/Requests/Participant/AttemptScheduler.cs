@@ -63,6 +63,14 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         Admit(now, effects);
     }
 
+    /// <summary>The operation has failed on a state that may never commit. So the attempt waits for the holders of its keys.</summary>
+    public void Unstack(TimeSpan now, KeyClaim claim, Effects effects)
+    {
+        (claim.Branch.MayStack, claim.Base) = (false, null);
+        Wait(now, claim, effects);
+        Admit(now, effects);
+    }
+
     /// <summary>Something has ended for which attempts may have waited. <see cref="Admit"/> must follow.</summary>
     public void Unblock() => _mayAdmit = true;
 
@@ -102,7 +110,9 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         IEnumerable<TransactionId> HoldersOf(string key) => role.Keys.HoldersOf(key, mayShare: !claim.IsWrite);
     }
 
-    private bool MustWait(KeyClaim claim) => IsPaused || HoldersFor(claim).Any() || Queue.FindAhead(claim) is not null;
+    /// <summary>Also finds the claim's base.</summary>
+    private bool MustWait(KeyClaim claim) => IsPaused || Queue.FindAhead(claim) is not null
+        || ((claim.Base = role.Chains.FindBase(claim, HoldersFor(claim))) is null && HoldersFor(claim).Any());
 
     private IEnumerable<Branch> HoldersFor(KeyClaim claim)
     {
@@ -159,27 +169,33 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
     public void SendWounds(TimeSpan now, Effects effects)
     {
         var victims = Queue.Claims.Where(claim => !claim.IsRunning)
-            .SelectMany(claim => HoldersFor(claim).Where(holder => Queue.Wounds(claim.Branch, holder))).ToList();
+            .SelectMany(claim => HoldersFor(claim).Where(holder => Queue.Wounds(claim.Branch, holder)),
+                (claim, holder) => (Holder: holder, Waiter: claim.Branch)).ToList();
 
         // It is not known for whom an operation waits inside a database.
         if (role.Branches.Where(b => IsStalled(now, b)).ToList() is [_, ..] stalled)
         {
             var oldest = stalled.Aggregate((one, other) => Queue.IsOlder(one, other) ? one : other);
-            victims.AddRange(role.Branches.Where(holder => holder.IsInDoubt && Queue.Wounds(oldest, holder)));
+            victims.AddRange(role.Branches.Where(holder => holder.IsInDoubt && Queue.Wounds(oldest, holder)).Select(b => (b, oldest)));
         }
 
-        foreach (var victim in victims.Distinct())
-        {
-            foreach (var peer in victim.Transaction.Participants.Where(p => p != victim.Name))
-                effects.Send(new RoleAddress(Role.Participant, peer), new Wound(victim.Transaction));
-            OnWound(now, victim, effects);
-        }
+        foreach (var (victim, waiter) in victims.DistinctBy(each => each.Holder))
+            Wound(now, victim, waiter.Request?.Timestamp ?? 0, effects);
+    }
+
+    private void Wound(TimeSpan now, Branch victim, long timestamp, Effects effects)
+    {
+        foreach (var peer in victim.Transaction.Participants.Where(p => p != victim.Name))
+            effects.Send(new RoleAddress(Role.Participant, peer), new Wound(victim.Transaction, timestamp));
+        OnWound(now, victim, timestamp, effects);
     }
 
     private bool IsStalled(TimeSpan now, Branch branch) => branch.IsPreparing && now - branch.Since >= settings.StallTime;
 
-    public void OnWound(TimeSpan now, Branch? branch, Effects effects)
+    public void OnWound(TimeSpan now, Branch? branch, long timestamp, Effects effects)
     {
+        if (branch?.Below is { } below && role.Chains.TryPassWound(now, below, timestamp))
+            Wound(now, below, timestamp, effects);
         if (branch?.Claim is not { } claim || (claim.IsRunning && !IsStalled(now, branch)))
             return;
         role.VoteNo(now, branch, AbortCause.Conflict, "an older transaction was waiting for it", effects);

@@ -15,6 +15,9 @@ internal sealed class KeyClaim(Branch branch)
     /// <summary>Whether it conflicts with all other transactions, whatever their keys.</summary>
     public bool IsAlone { get; set; }
 
+    /// <summary>The vote on which it is being stacked; null for none.</summary>
+    public Branch? Base { get; set; }
+
     /// <summary>Whether the application is preparing it. It keeps its place meanwhile, because it may have to wait again.</summary>
     public bool IsRunning { get; set; }
 }

@@ -34,6 +34,8 @@ internal sealed class CommandQueue<TState>(IActorContext context, Redelivery red
     /// <summary>A handler that calls Stash means its message, which must return to the actor's present behavior.</summary>
     public static object Unwrap(object message) => message is WaitingCommand { HasRun: true, Message: { } stashed } ? stashed : message;
 
+    public static bool IsSignal(object message) => message is Signal;
+
     public void Submit(Action<ICommandTurn> handler, Func<string, object>? refusal) =>
         Submit(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage,
             HasSender: !reports.IsInHook && IsOtherActor(context.Sender)));

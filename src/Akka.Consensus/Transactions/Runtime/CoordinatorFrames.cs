@@ -1,0 +1,90 @@
+using System.Runtime.InteropServices;
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Authorization;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Serialization;
+
+namespace Akka.Consensus.Transactions.Runtime;
+
+/// <summary>
+/// Gathers a coordinator's messages into one frame for each process, until its mailbox's present content is handled. A participant is
+/// presumed where its last frame came from. That process routes each item as usual, so a wrong guess costs only time. Not thread-safe.
+/// </summary>
+internal sealed class CoordinatorFrames(CoordinatorRole coordinator, Router router, ParticipantRoutes routes, CommitSettings settings)
+{
+    private const int MaxHosts = 1 << 16;
+
+    private readonly RoleAddress _self = new(Role.Coordinator, router.Node.Value);
+    private readonly Dictionary<string, Host> _hosts = [];
+    private readonly Dictionary<string, List<FrameItem>> _unsent = [];
+
+    // The guess ends soon after a question without a response, so that a repeat takes the usual way.
+    private record struct Host(string Relay, TimeSpan Until);
+
+    private sealed record FramesDue : INoSerializationVerificationNeeded, Event.IDeadLetterSuppression;
+
+    /// <returns>False if the message must be sent alone.</returns>
+    public bool TryAdd(RoleAddress to, IMessage message)
+    {
+        if (to.Role != Role.Participant || !_hosts.TryGetValue(to.Name, out var host))
+            return false;
+        var (item, now) = (new FrameItem(to.Name, message), Clock.Now);
+        if (now >= host.Until || item.Size is not <= Pieces.MaxBytes)
+            return false;
+        if (message is not Forget && now + (settings.RetryInterval * 0.8) is var limit && limit < host.Until)
+            _hosts[to.Name] = host with { Until = limit };
+        if (_unsent.Count == 0)
+            router.Local(Role.Coordinator)?.Tell(new FramesDue(), ActorRefs.NoSender);
+        (CollectionsMarshal.GetValueRefOrAddDefault(_unsent, host.Relay, out _) ??= []).Add(item);
+        return true;
+    }
+
+    /// <returns>Whether the message was handled.</returns>
+    public bool Receive(TimeSpan now, object message, IActorRef sender, Effects effects)
+    {
+        if (message is FramesDue)
+            Flush();
+        else if (message is Packet { Message: Frame frame } packet)
+            Unpack(now, packet, frame, sender.Path.Address, effects);
+        else
+            return false;
+        return true;
+    }
+
+    /// <summary>The process is known to be a member. Each item is checked as if it had come alone from there.</summary>
+    private void Unpack(TimeSpan now, Packet packet, Frame frame, Address process, Effects effects)
+    {
+        var prefix = $"{process}/";
+        foreach (var (name, message) in frame.Items)
+        {
+            var from = new RoleAddress(Role.Participant, name);
+            if (!(packet.IsSealed || MovableParticipants.IsName(name) || name.StartsWith(prefix, StringComparison.Ordinal))
+                || message is not (Voted or Acknowledged) || !SenderCheck.Passes(from, Origin.ItsParticipant, message))
+                continue;
+            if (!_hosts.ContainsKey(name))
+            {
+                routes.NoteHost(process, name);
+                if (_hosts.Count >= MaxHosts)
+                    _hosts.Clear();
+            }
+
+            _hosts[name] = new Host(packet.From.Name, now + settings.Patience);
+            coordinator.Receive(now, from, message, effects);
+        }
+    }
+
+    private void Flush()
+    {
+        foreach (var (relay, items) in _unsent)
+        {
+            foreach (var piece in Pieces.Of(items, item => item.Size!.Value))
+                router.Send(_self, router.Local(Role.Coordinator)!, new RoleAddress(Role.Participant, relay), new Frame(piece));
+        }
+
+        _unsent.Clear();
+    }
+}

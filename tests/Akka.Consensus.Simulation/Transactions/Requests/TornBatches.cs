@@ -1,0 +1,32 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Transactions.Requests;
+
+/// <summary>
+/// Lets a batch with stacked votes reach only the acceptor on its own node, and stops its coordinator for seconds. Other nodes then finish
+/// its transactions with different majorities, which random faults hardly ever arrange.
+/// </summary>
+internal sealed class TornBatches(Shop shop) : Observer
+{
+    private World World => shop.Bank.World;
+
+    public override void Sent(RoleHost from, RoleAddress to, IMessage message)
+    {
+        if (message is not StoreBatch { Batch.Prepared: var votes } || to.Node != from.Address.Node || !shop.Plan.IsHot
+            || World.Faults.IsOver || !votes.Any(each => each.After.Count > 0) || !shop.Random.Percent(30))
+            return;
+        World.Faults.Note(Fault.RoleCrash, from.Name, "crashes while it sends a batch");
+        foreach (var node in World.Nodes.Where(node => node != from.Node))
+            World.Conditions.Cut(from.Node.Number, node.Number, 1);
+        var incarnation = from.Incarnation;
+        World.Schedule.After(0, () =>
+        {
+            if (from.Incarnation != incarnation)
+                return;
+            from.Crash();
+            from.Supervisor.StartAfter(shop.Random.Between(Schedule.Second, 4 * Schedule.Second));
+        });
+    }
+}
