@@ -71,7 +71,7 @@ internal sealed record CommitSettings
     public int MaxOldIds { get; init; } = 100_000;
 
     /// <summary>With receipts of this size, a participant refuses further repeatable requests.</summary>
-    public long MaxReceiptBytes { get; init; } = 64 * 1024 * 1024;
+    public long MaxReceiptBytes { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>Receipts up to this size stay beyond the retention, because a caller may repeat its request after a long outage.</summary>
     public long MinReceiptBytes { get; init; } = 64 * 1024;

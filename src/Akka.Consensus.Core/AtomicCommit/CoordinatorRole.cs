@@ -125,8 +125,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         },
     };
 
-    protected virtual Coordinator NewBatching(Transaction transaction, PaxosCommit.VoteBatcher batches) =>
-        new PaxosCommit.BatchingCoordinator(transaction, settings, state.NextBallot, Backoff, batches);
+    protected virtual PaxosCommit.BatchingCoordinator NewBatching(Transaction transaction, PaxosCommit.VoteBatcher batches) =>
+        new(transaction, settings, state, Backoff, batches);
 
     /// <summary>Creates the resolver that finds out the outcome of a two-phase or three-phase commit for a client.</summary>
     protected virtual Resolver NewResolver(Transaction transaction) => new(self, transaction, settings);

@@ -192,4 +192,6 @@ internal sealed record Unknown(Transaction Transaction) : ITransactionMessage;
 internal sealed record NeverBegun(Transaction Transaction) : ITransactionMessage;
 
 /// <summary>The sender does not know the decision yet.</summary>
-internal sealed record Waiting(TransactionId Id) : IMessage;
+/// <param name="Id">The transaction.</param>
+/// <param name="LetsReadsPass">Whether no client has had an early answer, and none will get one.</param>
+internal sealed record Waiting(TransactionId Id, bool LetsReadsPass = false) : IMessage;

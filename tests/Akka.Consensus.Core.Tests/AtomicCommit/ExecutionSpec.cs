@@ -100,7 +100,7 @@ public sealed class ExecutionSpec
     {
         var (ticket, overload) = (execution.NewTicket(Attempt.Participants), new Abort(AbortCause.Overloaded, 0, "why"));
         if (call is not ("only asks" or "resolves an overload" or "resolves, and finds both broken"))
-            execution.Start();
+            execution.Start(TimeSpan.Zero);
         return call switch
         {
             "only asks" => execution.Find(now),

@@ -124,7 +124,7 @@ public sealed class RepeatedAttemptsSpec
     public void A_timeout_should_name_the_conflict_that_has_used_up_the_time()
     {
         var execution = new Execution(Tag with { IsRepeatable = false }, Settings.Patience, Settings);
-        execution.Start();
+        execution.Start(TimeSpan.Zero);
         execution.OnOutcome(TimeSpan.Zero, Begin(Tag),
             new Outcome(1, Decision.Abort, "the seat is reserved") { Details = [new VoteDetail(0, AbortCause.Conflict, null, 0)] });
 

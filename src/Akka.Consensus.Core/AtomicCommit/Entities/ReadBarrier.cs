@@ -49,10 +49,10 @@ internal class ReadBarrier(CommitSettings settings)
 
     public virtual bool MayPass(long ticket) => IsOpen || _votes.GetAt(0).Value.Number > ticket;
 
-    public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    public virtual void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
-        if (message is Waiting waiting && _votes.GetValueOrDefault(waiting.Id) is { Branch.IsInDoubt: true } undecided
-            && from == CoordinatorOf(undecided.Branch))
+        if (message is Waiting { LetsReadsPass: true } waiting
+            && _votes.GetValueOrDefault(waiting.Id) is { Branch.IsInDoubt: true } undecided && from == CoordinatorOf(undecided.Branch))
             Release(undecided.Branch);
         if (message is not ReadsDue)
             return;

@@ -5,8 +5,8 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// A durable yes is binding, so anybody may propose it. A durable no aborts at once, because no ballot can find a yes of that participant.
 /// After the deadline, it takes over like any other leader.
 /// </remarks>
-internal class BatchingCoordinator(Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot,
-    Func<int, TimeSpan> backoff, VoteBatcher batches) : Coordinator(transaction.Coordinator, transaction, settings, nextBallot, backoff)
+internal class BatchingCoordinator(Transaction transaction, CommitSettings settings, CoordinatorState state, Func<int, TimeSpan> backoff,
+    VoteBatcher batches) : Coordinator(transaction.Coordinator, transaction, settings, state.NextBallot, backoff)
 {
     private readonly Voted?[] _votes = new Voted?[transaction.Participants.Length];
     private readonly HashSet<NodeId> _holders = [];
@@ -25,6 +25,8 @@ internal class BatchingCoordinator(Transaction transaction, CommitSettings setti
     protected override IReadOnlyCollection<string> Missing => HasTakenOver || !IsRegistered ? base.Missing
         : Transaction.Participants.Where((_, i) => !IsPlainYes(i)).ToList() is [_, ..] unvoted ? unvoted
         : Acceptors;
+
+    protected override bool LetsReadsPass => _hasLetReadsPass && !state.MayPrecedeRestart(Transaction);
 
     private bool HasAllVotes => Array.IndexOf(_votes, null) < 0;
 

@@ -30,6 +30,7 @@ internal static class BatchMutants
         ChainIsNotApplied,
         RefusalRestsOnTheChain,
         ReadsAreNotHeld,
+        RestartLetsReadsPass,
         RecoveryHoldsNoReads,
     }
 
@@ -51,6 +52,7 @@ internal static class BatchMutants
         New("a stacked vote misses the writes below", Bug.ChainIsNotApplied, RequestOracles.Serializable),
         New("a refusal rests on an undecided state", Bug.RefusalRestsOnTheChain, RequestOracles.TrueOutcome),
         New("reads are not held", Bug.ReadsAreNotHeld, EarlyReads.Oracle),
+        New("a restarted coordinator lets reads pass", Bug.RestartLetsReadsPass, EarlyReads.Oracle),
         New("a recovered vote holds no reads", Bug.RecoveryHoldsNoReads, EarlyReads.Oracle),
     ];
 
@@ -89,7 +91,7 @@ internal static class BatchMutants
     }
 
     private sealed class Leader(Transaction transaction, CommitSettings settings, CoordinatorState state, Func<int, TimeSpan> backoff,
-        VoteBatcher batches, Bug bug) : BatchingCoordinator(transaction, settings, state.NextBallot, backoff, batches)
+        VoteBatcher batches, Bug bug) : BatchingCoordinator(transaction, settings, state, backoff, batches)
     {
         protected override bool AreReadsHeld => bug == Bug.AnswerIgnoresTheReads || base.AreReadsHeld;
 
@@ -148,6 +150,9 @@ internal static class BatchMutants
 
     private sealed class Barrier(CommitSettings settings, Bug bug) : ReadBarrier(settings)
     {
+        public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => base.Receive(now, from,
+            bug == Bug.RestartLetsReadsPass && message is Waiting waiting ? waiting with { LetsReadsPass = true } : message, effects);
+
         public override bool MayPass(long ticket) => bug == Bug.ReadsAreNotHeld || base.MayPass(ticket);
 
         public override void Recover(Branch branch)
