@@ -37,6 +37,19 @@ internal sealed class CommitWatch
     {
         _wasCancelled = false;
         write();
+        ThrowIfCancelled();
+    }
+
+    /// <inheritdoc cref="Commit"/>
+    public async Task CommitAsync(Func<Task> write)
+    {
+        _wasCancelled = false;
+        await write().ConfigureAwait(false);
+        ThrowIfCancelled();
+    }
+
+    private void ThrowIfCancelled()
+    {
         if (!_wasCancelled)
             return;
 

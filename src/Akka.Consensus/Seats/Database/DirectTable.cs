@@ -13,9 +13,6 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
 {
     private const int ReadSeconds = 10;
 
-    // After its timeout, a driver takes up to 2 s to cancel the statement.
-    private const int CancelSeconds = 3;
-
     // PostgreSQL would plan for each range of numbers. Without knowing the stream, it may prefer to read the whole table.
     private const string PlanOnce = """
         SELECT set_config(name, CASE name WHEN 'plan_cache_mode' THEN 'force_generic_plan' ELSE 'off' END, false)
@@ -40,7 +37,7 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
     public void Execute(CheckRows check)
     {
         var seconds = (int?)check.Update?.Timeout.TotalSeconds ?? ReadSeconds;
-        Use(check, link => CheckStatement.Read(check, link.Connection.Run(LimitOf(seconds), connection =>
+        Use(check, link => CheckStatement.Read(check, link.Connection.Run(TimedConnection.LimitOf(seconds), connection =>
         {
             object[] row = [];
             if (link.Commits is null)
@@ -59,7 +56,7 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
         lock (_gate)
         {
             if (!_isDisposed)
-                Use(check: null, link => result = link.Connection.Run(LimitOf(ReadSeconds), query));
+                Use(check: null, link => result = link.Connection.Run(TimedConnection.LimitOf(ReadSeconds), query));
         }
 
         return result;
@@ -73,8 +70,6 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
             Close();
         }
     }
-
-    private static TimeSpan LimitOf(int seconds) => TimeSpan.FromSeconds(seconds + CancelSeconds);
 
     private void Use(CheckRows? check, Action<Link> use)
     {
@@ -124,22 +119,17 @@ internal sealed class DirectTable(PluginConnector connector, string? connectionS
         if (_hasFailed && !UsesPool)
             pool.ClearOwn();
         _hasFailed = false;
-        return _link = opened.Connection.Run(LimitOf(ReadSeconds), connection => Prepare(opened, connection));
+        return _link = opened.Connection.Run(TimedConnection.LimitOf(ReadSeconds), connection => Prepare(opened, connection));
     }
 
     private Link Prepare(Link link, DbConnection connection)
     {
         // The plugin shares the pool of the application's DataOptions, and needs a connection too.
         link = link with { IsLastOfPool = connectionString is null && PluginPool.HasOneConnection(connection.ConnectionString) };
-        var type = connection.GetType();
-        if (type.Name != "NpgsqlConnection")
+        if (connection.GetType().Name != "NpgsqlConnection")
             return link;
         var commits = new CommitWatch(connection);
-
-        // Planning takes PostgreSQL longer than the statement. But a pooler may give a prepared statement's name to other clients too.
-        // It invents a process id, since no server process belongs to the connection.
-        var prepares = KeepsConnection && connectionString is not null && Equals(type.GetProperty("ProcessID")?.GetValue(connection),
-            connection.QueryWithin(ReadSeconds, "SELECT pg_backend_pid()"));
+        var prepares = KeepsConnection && connectionString is not null && connection.CanPrepare(ReadSeconds);
         if (prepares)
             connection.QueryWithin(ReadSeconds, PlanOnce);
         return link with { Commits = commits, Prepares = prepares };

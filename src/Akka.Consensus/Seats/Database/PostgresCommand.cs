@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace Akka.Consensus.Seats.Database;
 
-/// <summary>Runs a voter's own SQL statements, those that do not go through the journal plugin.</summary>
+/// <summary>Runs our own SQL statements, those that do not go through the journal plugin.</summary>
 internal static class PostgresCommand
 {
     /// <summary>The first value of the first row; null if there is none.</summary>
@@ -12,7 +12,23 @@ internal static class PostgresCommand
     /// <summary>Like <see cref="Query"/>, with a timeout of its own; null for the connection's.</summary>
     public static object? QueryWithin(this DbConnection connection, int? seconds, string sql, params object[] values)
     {
-        using var command = connection.CreateCommand();
+        using var command = connection.CommandOf(seconds, sql, values);
+        return command.ExecuteScalar() is { } found and not DBNull ? found : null;
+    }
+
+    /// <summary>Whether to prepare statements on a connection of Npgsql. Planning takes PostgreSQL longer than our statements.</summary>
+    /// <remarks>
+    /// A pooler may give a prepared statement's name to other clients too. It invents a process id, since no server process belongs to the
+    /// connection.
+    /// </remarks>
+    public static bool CanPrepare(this DbConnection connection, int seconds) =>
+        Equals(connection.GetType().GetProperty("ProcessID")?.GetValue(connection),
+            connection.QueryWithin(seconds, "SELECT pg_backend_pid()"));
+
+    /// <summary>The command of <see cref="QueryWithin"/>.</summary>
+    public static DbCommand CommandOf(this DbConnection connection, int? seconds, string sql, params object[] values)
+    {
+        var command = connection.CreateCommand();
         command.CommandText = sql;
         command.CommandTimeout = seconds ?? command.CommandTimeout;
         foreach (var value in values)
@@ -23,7 +39,7 @@ internal static class PostgresCommand
             command.Parameters.Add(parameter);
         }
 
-        return command.ExecuteScalar() is { } found and not DBNull ? found : null;
+        return command;
     }
 
     /// <summary>All rows of a query with two columns.</summary>

@@ -15,6 +15,9 @@ internal sealed class TimedConnection : IDisposable
     /// <summary>Enough for a driver to try three hosts with its default timeout.</summary>
     public static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(45);
 
+    // After its timeout, a driver takes up to 2 s to cancel the statement.
+    private const int CancelSeconds = 3;
+
     private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(3);
 
     private readonly WorkerThreads<Action> _thread = new("akka.consensus.database", 1, work => work());
@@ -24,6 +27,9 @@ internal sealed class TimedConnection : IDisposable
 
     /// <summary>Called when a call exceeds its limit.</summary>
     public Action? Abandoned { private get; set; }
+
+    /// <summary>The limit for a statement that has this timeout.</summary>
+    public static TimeSpan LimitOf(int seconds) => TimeSpan.FromSeconds(seconds + CancelSeconds);
 
     /// <param name="create">Creates the object of linq2db that owns the connection.</param>
     /// <param name="open">Gets that object, and opens its connection.</param>
@@ -48,6 +54,9 @@ internal sealed class TimedConnection : IDisposable
         call.Result?.Throw();
         return result;
     }
+
+    /// <summary>Like <see cref="Run"/>, for calls that do not block, and so need no other thread.</summary>
+    public Task RunAsync(TimeSpan limit, Func<DbConnection, Task> use) => use(_connection!).WaitAsync(limit);
 
     /// <summary>Ignores a failure, because each statement has its own result, and the connection is gone either way.</summary>
     public void Dispose()

@@ -194,6 +194,20 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     }
 
     /// <inheritdoc/>
+    public override void AroundPreStart()
+    {
+        DirectJournal.Attach(Context.System, this);
+        base.AroundPreStart();
+    }
+
+    /// <inheritdoc/>
+    public override void AroundPostRestart(Exception reason, object message)
+    {
+        DirectJournal.Attach(Context.System, this); // Akka does not call AroundPreStart on the new instance
+        base.AroundPostRestart(reason, message);
+    }
+
+    /// <inheritdoc/>
     public override void AroundPostStop()
     {
         Leave(); // an override of PostStop need not call its base

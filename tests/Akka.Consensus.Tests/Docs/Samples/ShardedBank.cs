@@ -13,12 +13,6 @@ internal static partial class Samples
     {
         // sample begin
         akka.WithSqlPersistence(connectionString, LinqToDB.ProviderName.PostgreSQL15)
-            .AddHocon("""
-                akka.persistence.journal.sql {
-                  parallelism = 1                 # optional: one writer makes larger batches
-                  use-clone-connection = off      # optional: a new connection costs less than a clone
-                }
-                """, HoconAddMode.Prepend)
             .WithJsonSerializer<IBankData>(identifier: 7001)        // the journal stores this id and the names of the types
             .WithShardRegion<Account>("account", (_, _, services) => number => services.Props<Account>(number),
                 HashCodeMessageExtractor.Create(maxNumberOfShards: 50, _ => null),      // routes each ShardingEnvelope
