@@ -16,24 +16,29 @@ internal static class BankCommand
 
     public static Command Create()
     {
-        var systems = Choice("--systems", "What to measure.", [.. Member.Systems.Keys]);
-        var rows = Choice("--rows", "Callers/accounts. 'mixed' has nine commands for each transfer.",
+        var systems = Choice("--systems", "What to measure. 'seats', 'tags' and 'mariadb' are variants of 'paxos'.",
+            [Member.Orleans, "two-phase", "paxos"], [.. Member.Systems.Keys]);
+        var rows = Choice("--rows", "Callers/accounts. 'mixed' has nine commands for each transfer. Orleans runs only the default rows.",
+            [.. Load.Rows.Keys.Where(row => Load.Rows[row] is { HasTransfers: true, Call: null })],
             [.. Load.Rows.Keys.Where(row => Load.Rows[row].HasTransfers)]);
         var others = new Option<string[]>("--beside")
         {
-            Description = "The programs of other builds of this benchmark, whose Paxos Commit takes turns too.",
+            Description = "The programs of other builds of this benchmark. Each runs our chosen systems too, or else 'paxos'.",
             AllowMultipleArgumentsPerToken = true,
         };
         var bank = new Command("bank", "Measure transfers between accounts on three processes and PostgreSQL, beside Orleans.")
         {
-            systems, rows, WarmUp, Length, Rounds, Hocon, Npgsql, others, CreateCommands(), CreateOverload(),
+            systems, rows, WarmUp, Length, Rounds, Hocon, Npgsql, others, CreateCommands(), CreateOverload(), CreateSoak(),
         };
         bank.SetAction(async (parsed, stop) =>
         {
+            var chosen = parsed.GetRequiredValue(systems);
             List<Deployment> deployments =
             [
-                .. parsed.GetRequiredValue(systems).Select(system => new Deployment(system, stop)),
-                .. (parsed.GetValue(others) ?? []).Select(program => new Deployment("paxos", stop, Path.GetFullPath(program))),
+                .. chosen.Select(system => new Deployment(system, stop)),
+                .. from program in parsed.GetValue(others) ?? []
+                   from system in chosen.Except([Member.Orleans]).DefaultIfEmpty("paxos")
+                   select new Deployment(system, stop, Path.GetFullPath(program)),
             ];
             try
             {
@@ -99,6 +104,29 @@ internal static class BankCommand
         return overload;
     }
 
+    private static Command CreateSoak()
+    {
+        var system = new Option<string>("--system") { Description = "What to measure.", DefaultValueFactory = _ => "paxos" }
+            .AcceptOnlyFromAmong([.. Member.Systems.Keys.Except([Member.Orleans])]);
+        var row = new Option<string>("--row") { Description = "Callers/accounts.", DefaultValueFactory = _ => "64/1000/spread" }
+            .AcceptOnlyFromAmong([.. Load.Rows.Keys.Where(name => Load.Rows[name] is { CommandsInTen: 0, Call: null })]);
+        var length = Positive("--length", "Seconds of load.", 600);
+        var interval = Positive("--interval", "Seconds between two lines.", 10);
+        var pause = Positive("--pause", "Seconds for which a member is paused.", 5);
+        var soak = new Command("soak", "Run transfers at the full rate. Kill a member after a third, and pause another after two thirds.")
+        {
+            system, row, length, interval, pause, Hocon, Npgsql,
+        };
+        soak.SetAction(async (parsed, stop) =>
+        {
+            using var deployment = new Deployment(parsed.GetRequiredValue(system), stop);
+            await StartAsync(deployment, parsed);
+            var run = new Soak(deployment, parsed.GetRequiredValue(row), TimeSpan.FromSeconds(parsed.GetValue(pause)), stop);
+            return await run.RunAsync(parsed.GetValue(length), parsed.GetValue(interval)) ? ExitCodes.Success : ExitCodes.Failure;
+        });
+        return soak;
+    }
+
     private static Task StartAsync(Deployment deployment, ParseResult parsed) =>
         deployment.StartAsync(parsed.GetValue(Hocon) ?? "", parsed.GetValue(Npgsql) ?? "");
 
@@ -109,9 +137,9 @@ internal static class BankCommand
         return await comparison.RunAsync(contenders) ? ExitCodes.Success : ExitCodes.Failure;
     }
 
-    private static Option<string[]> Choice(string name, string description, string[] all, params string[] groups) =>
-        new Option<string[]>(name) { Description = description, AllowMultipleArgumentsPerToken = true, DefaultValueFactory = _ => all }
-            .AcceptOnlyFromAmong([.. all, .. groups]);
+    private static Option<string[]> Choice(string name, string description, string[] usual, params string[] others) =>
+        new Option<string[]>(name) { Description = description, AllowMultipleArgumentsPerToken = true, DefaultValueFactory = _ => usual }
+            .AcceptOnlyFromAmong([.. usual.Union(others)]);
 
     private static Option<int> Positive(string name, string description, int usual) => Numbers.Option(name, description, usual, 1, 100_000);
 }

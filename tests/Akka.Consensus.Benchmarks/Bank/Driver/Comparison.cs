@@ -6,7 +6,7 @@ namespace Akka.Consensus.Benchmarks.Bank.Driver;
 internal sealed class Comparison(string[] rows, int warmUp, int length, int rounds)
 {
     private const string Header = "| system | callers/accounts | commits/s | p50 ms | p99 ms | max ms | aborts in all rounds "
-        + "| CPU ms a commit: members + PostgreSQL | SQL commits a commit | entity rows a commit | voter rows a commit "
+        + "| CPU ms a commit: members + database | SQL commits a commit | entity rows a commit | voter rows a commit "
         + "| kB a commit |\n|---|---|---|---|---|---|---|---|---|---|---|---|";
 
     /// <returns>Whether each row had commits, and the sum of the balances is right.</returns>
@@ -23,7 +23,7 @@ internal sealed class Comparison(string[] rows, int warmUp, int length, int roun
         Console.WriteLine(Header);
         var hasPassed = true;
         foreach (var row in rows)
-            hasPassed &= await MeasureAsync(contenders, row);
+            hasPassed &= await MeasureAsync([.. contenders.Where(contender => contender.Runs(row))], row);
         foreach (var contender in contenders)
         {
             var error = await contender.SumAsync() - sums[contender];
@@ -67,6 +67,8 @@ internal sealed class Comparison(string[] rows, int warmUp, int length, int roun
             Console.WriteLine($"| {own.Key.Name} | {row} | {Cells(median, all, before, after)} |");
             var rates = own.Select(turn => $"{turn.Result.Commits / turn.Result.Seconds:F0}");
             Console.Error.WriteLine($"{own.Key.Name}: commits/s in each round: {string.Join(", ", rates)}");
+            if (median.Beside > 0)
+                Console.Error.WriteLine($"{own.Key.Name}: transfers/s beside the median round: {median.Beside / median.Seconds:F0}");
         }
 
         return turns.TrueForAll(turn => turn.Result.Commits > 0);

@@ -12,6 +12,8 @@ internal sealed class Contender(string name, Deployment deployment, string? regi
 
     public string Name => name;
 
+    public bool Runs(string row) => Load.Rows[row].Call is null || name != Member.Orleans;
+
     public async Task<LoadResult> LoadAsync(string row, double seconds)
     {
         await SelectAsync();

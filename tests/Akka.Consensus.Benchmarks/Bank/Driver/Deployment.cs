@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Akka.Consensus.Benchmarks.Bank.Members;
-using Akka.Consensus.TestKit.Nodes;
 
 namespace Akka.Consensus.Benchmarks.Bank.Driver;
 
@@ -17,34 +16,19 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-bank-").FullName;
     private readonly List<Process> _members = [];
-    private DurableDatabase? _database;
+    private IBankDatabase? _database;
+    private MemberSetup _setup = null!;
 
     public string System => program is null ? system : $"{system} of {program}";
 
     public async Task StartAsync(string hocon, string npgsql)
     {
-        _database = new DurableDatabase();
-        var connection = $"{_database.Connection};No Reset On Close=true;Max Auto Prepare=8;Maximum Pool Size=16;{npgsql}";
-        var port = FreePorts.Take(MemberSetup.Count);
+        _database = system == Member.MariaDb ? await MariaDatabase.StartAsync() : new PostgresDatabase(npgsql);
         var groupKey = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+        _setup = new MemberSetup(system, Index: 0, FreePorts.Take(MemberSetup.Count), _database.Connection, hocon, groupKey);
         for (var index = 0; index < MemberSetup.Count; index++)
         {
-            var setup = JsonSerializer.Serialize(new MemberSetup(system, index, port, connection, hocon, groupKey));
-            _members.Add(Process.Start(new ProcessStartInfo(program ?? Path.ChangeExtension(typeof(Member).Assembly.Location, null))
-            {
-                ArgumentList = { Member.Command, setup },
-                WorkingDirectory = _folder,
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-
-                // Several members share few cores, so none profiles its code, collects in the background, or spins.
-                Environment =
-                {
-                    ["DOTNET_TieredPGO"] = "0",
-                    ["DOTNET_gcConcurrent"] = "0",
-                    ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
-                },
-            })!);
+            _members.Add(Start(index));
 
             // The first member creates the tables, and is the primary silo of Orleans.
             if (index == 0)
@@ -64,13 +48,30 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
     public Task<OpenLoadResult> ArrivalsAsync(string row, int rate, int settle, int length) =>
         AskAsync<OpenLoadResult>(_members[0], $"arrivals {row} {rate} {settle} {length}", settle + length);
 
+    public Task<T> AskAsync<T>(int member, string command) => AskAsync<T>(_members[member], command);
+
+    public int ProcessIdOf(int member) => _members[member].Id;
+
+    /// <summary>Kills a member, and starts it again. Returns when it has joined.</summary>
+    public async Task CrashAsync(int member)
+    {
+        using (var former = _members[member])
+        {
+            former.Kill();
+            former.WaitForExit();
+            _members[member] = Start(member);
+        }
+
+        await AskAsync<bool>(member, "join");
+    }
+
     public Task<long> SumAsync() => AskAsync<long>(_members[0], "sum");
 
     public async Task<Usage> UsageAsync() => new(
         _members.Sum(member => ProcessorTime.Milliseconds(member.Id)),
         _database!.ProcessIds().Sum(ProcessorTime.Milliseconds),
-        _database.Query("SELECT txid_current()").Single(),
-        _database.Query(await AskAsync<string>(_members[0], "rows-query")).Single(),
+        _database.CountCommits(),
+        _database.Query(await AskAsync<string>(_members[0], "rows-query")),
         await TotalAsync("voter-rows"),
         await TotalAsync("allocated"));
 
@@ -86,6 +87,23 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
         _database?.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
+
+    private Process Start(int index) =>
+        Process.Start(new ProcessStartInfo(program ?? Path.ChangeExtension(typeof(Member).Assembly.Location, null))
+        {
+            ArgumentList = { Member.Command, JsonSerializer.Serialize(_setup with { Index = index }) },
+            WorkingDirectory = _folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+
+            // Several members share few cores, so none profiles its code, collects in the background, or spins.
+            Environment =
+            {
+                ["DOTNET_TieredPGO"] = "0",
+                ["DOTNET_gcConcurrent"] = "0",
+                ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+            },
+        })!;
 
     private async Task<long> TotalAsync(string command) =>
         (await Task.WhenAll(_members.Select(member => AskAsync<long>(member, command)))).Sum();

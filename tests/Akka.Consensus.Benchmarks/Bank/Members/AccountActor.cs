@@ -9,7 +9,7 @@ internal sealed record Deposit(long Amount);
 /// <summary>A deposit of one coin that needs only one of 16 keys, as in the manual.</summary>
 internal sealed record Fee(uint Order);
 
-internal sealed class AccountActor(string number) : TransactionalActor<long>(Load.InitialBalance)
+internal class AccountActor(string number) : TransactionalActor<long>(Load.InitialBalance)
 {
     private static readonly string[] Parts = [.. Enumerable.Range(0, 16).Select(i => $"part-{i}")];
 
@@ -22,7 +22,7 @@ internal sealed class AccountActor(string number) : TransactionalActor<long>(Loa
     protected override Vote Check(long state, object operation, out string? reason)
     {
         reason = Apply(state, operation) < 0 ? "The balance is too low." : null;
-        return reason is null ? Vote.Yes : Vote.No;
+        return reason is not null ? Vote.No : operation is Deposit { Amount: 0 } ? Vote.ReadOnly : Vote.Yes;
     }
 
     protected override long Apply(long state, object operation) => state + (operation is Deposit deposit ? deposit.Amount : 1);
@@ -44,4 +44,9 @@ internal sealed class AccountActor(string number) : TransactionalActor<long>(Loa
         else
             turn.Persist(deposit, _ => Sender.Tell(State));
     }, refusal: reason => reason);
+}
+
+internal sealed class TaggedAccountActor(string number) : AccountActor(number)
+{
+    protected override IReadOnlyCollection<string> EventTags { get; } = ["account"];
 }

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Benchmarks.Bank.Members;
 
-/// <summary>Sharded accounts on the production setup with embedded voters. Like Orleans, it runs without TLS.</summary>
+/// <summary>Sharded accounts on the production setup. Like Orleans, it runs without TLS.</summary>
 internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBank
 {
     /// <summary>The shard region of <see cref="AccountActor"/>.</summary>
@@ -24,7 +24,8 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
 
     private const string Loopback = "127.0.0.1";
 
-    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(30);
+
     private static readonly IMessageExtractor Extractor = HashCodeMessageExtractor.Create(maxNumberOfShards: 30, _ => null);
     private static readonly ShardOptions Sharding = new() { StateStoreMode = StateStoreMode.DData, ShouldPassivateIdleEntities = false };
 
@@ -35,21 +36,35 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
 
     public IReplicatedLocks Locks => field ??= ReplicatedLocks.Get(_system);
 
+    /// <summary>Whether the voters store their journals in the database.</summary>
+    public bool HasSeats { get; init; }
+
+    public bool HasTags { get; init; }
+
+    // The plugin cannot create its tables on MariaDB.
+    private string Database => $"connection-string = \"{setup.Connection}\", provider-name = "
+        + (setup.System == Member.MariaDb ? "MySqlConnector, auto-initialize = off" : "PostgreSQL");
+
+    private ConsensusOptions Options => HasSeats ? new() { InDatabase = true, AllowPlaintext = true, GroupKey = setup.GroupKey } : new()
+    {
+        Name = $"bank-{setup.Index}",
+        DataDirectory = $"bank-{setup.Index}",
+        GroupKey = setup.GroupKey,
+        BootstrapNodes = [.. Enumerable.Range(0, MemberSetup.Count).Select(index => $"bank-{index}")],
+        Peers = [.. Enumerable.Range(setup.FirstPort, MemberSetup.Count).Select(port => $"{Loopback}:{port}")],
+    };
+
     private string Hocon => $$"""
         # The shards are spread evenly from the start.
         akka.cluster.min-nr-of-members = {{MemberSetup.Count}}
         akka.cluster.sharding.distributed-data.durable.keys = []
         akka.persistence.journal {
           plugin = akka.persistence.journal.sql
-          sql { provider-name = PostgreSQL, connection-string = "{{setup.Connection}}", replay-filter.mode = off }
-          # Cloning a connection costs more than creating one.
-          sql.use-clone-connection = off
-          # One writer makes larger batches than three.
-          sql.parallelism = 1
+          sql { {{Database}} }
         }
         akka.persistence.snapshot-store {
           plugin = akka.persistence.snapshot-store.sql
-          sql { provider-name = PostgreSQL, connection-string = "{{setup.Connection}}" }
+          sql { {{Database}} }
         }
         """;
 
@@ -68,12 +83,16 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
     public Task<int> CountMembersAsync() =>
         Task.FromResult(Cluster.Cluster.Get(_system).State.Members.Count(member => member.Status == MemberStatus.Up));
 
-    public async Task<bool> TransferAsync(int from, int to) => await ExecuteAsync(from, to, $"{Guid.NewGuid():n}", CommitTimeout) switch
+    public Task<bool> TransferAsync(int from, int to) => IsCommittedAsync(ExecuteAsync(from, to, $"{Guid.NewGuid():n}", CommitTimeout));
+
+    /// <summary>One transaction of any deposits. A deposit of 0 only reads. It ends like <see cref="TransferAsync"/>.</summary>
+    public Task<bool> ChangeAsync(params IEnumerable<(int Account, long Amount)> deposits)
     {
-        Committed => true,
-        Aborted => false,
-        var unknown => throw new InvalidOperationException($"A transfer has ended with {unknown}."),
-    };
+        var transaction = AtomicCommit.Get(_system).Begin(new() { Protocol = protocol, Id = $"{Guid.NewGuid():n}" });
+        foreach (var (account, amount) in deposits)
+            transaction.EnlistEntity(_accounts, $"{account}", new Deposit(amount));
+        return IsCommittedAsync(transaction.ExecuteAsync(CommitTimeout));
+    }
 
     public Task<TransactionOutcome> ExecuteAsync(int from, int to, string? id, TimeSpan timeout)
     {
@@ -91,6 +110,15 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
 
     public Task<long> BalanceAsync(int account) => _accounts.Ask<long>(new ShardingEnvelope($"{account}", "balance"), Member.Patience);
 
+    private static async Task<bool> IsCommittedAsync(Task<TransactionOutcome> call) => await call switch
+    {
+        Committed => true,
+        Aborted => false,
+        var unknown => throw new InvalidOperationException($"A transaction has ended with {unknown}."),
+    };
+
+    private Props AccountOf(string number) => HasTags ? Props.Create<TaggedAccountActor>(number) : Props.Create<AccountActor>(number);
+
     private void Configure(AkkaConfigurationBuilder akka) => akka
         .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
         .AddHocon(Hocon, HoconAddMode.Prepend)
@@ -98,18 +126,11 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
         .WithCustomSerializer("deposit", [typeof(Deposit), typeof(Fee)], system => new DepositSerializer(system))
         .WithRemoting(Loopback, setup.FirstPort + setup.Index)
         .WithClustering()
-        .WithConsensus(new ConsensusOptions
-        {
-            Name = $"bank-{setup.Index}",
-            DataDirectory = $"bank-{setup.Index}",
-            GroupKey = setup.GroupKey,
-            BootstrapNodes = [.. Enumerable.Range(0, MemberSetup.Count).Select(index => $"bank-{index}")],
-            Peers = [.. Enumerable.Range(setup.FirstPort, MemberSetup.Count).Select(port => $"{Loopback}:{port}")],
-        })
+        .WithConsensus(Options)
         .WithConsensusClustering()
         .WithConsensusThreads() // TLS would select them.
         .WithHardenedSerialization()
-        .WithShardRegion<AccountActor>(Region, number => Props.Create<AccountActor>(number), Extractor, Sharding)
+        .WithShardRegion<AccountActor>(Region, AccountOf, Extractor, Sharding)
         .WithShardRegion<PlainAccountActor>(PlainRegion, number => Props.Create<PlainAccountActor>(number), Extractor, Sharding)
         .AddHocon(setup.Hocon, HoconAddMode.Prepend);
 }

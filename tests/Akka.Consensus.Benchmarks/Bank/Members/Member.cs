@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Consensus.Benchmarks.Bank.Members;
 
+/// <summary>What a member runs. Its system is a key of <see cref="Member.Systems"/>.</summary>
 internal sealed record MemberSetup(string System, int Index, int FirstPort, string Connection, string Hocon, string GroupKey)
 {
     public const int Count = 3;
@@ -16,17 +17,23 @@ internal sealed record MemberSetup(string System, int Index, int FirstPort, stri
 internal static class Member
 {
     public const string Command = "member";
+    public const string Orleans = "orleans";
+    public const string MariaDb = "mariadb";
 
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     public static readonly Dictionary<string, Func<MemberSetup, IBank>> Systems = new()
     {
-        ["orleans"] = setup => new OrleansBank(setup),
+        [Orleans] = setup => new OrleansBank(setup),
         ["two-phase"] = setup => new AkkaBank(setup, CommitProtocol.TwoPhase),
         ["paxos"] = setup => new AkkaBank(setup, CommitProtocol.PaxosCommit),
+        ["seats"] = setup => new AkkaBank(setup, CommitProtocol.PaxosCommit) { HasSeats = true },
+        ["tags"] = setup => new AkkaBank(setup, CommitProtocol.PaxosCommit) { HasTags = true },
+        [MariaDb] = setup => new AkkaBank(setup, CommitProtocol.PaxosCommit),
     };
 
     private static long _voterRows;
+    private static SteadyLoad? _steady;
 
     public static async Task RunAsync(MemberSetup setup)
     {
@@ -64,6 +71,13 @@ internal static class Member
             case ["arrivals", var row, var rate, var settle, var length]:
                 return await OpenLoad.Rows[row].RunAsync((AkkaBank)bank, Number(rate), TimeSpan.FromSeconds(Number(settle)),
                     TimeSpan.FromSeconds(Number(length)));
+            case ["begin", var row]:
+                _steady = new SteadyLoad((AkkaBank)bank, Load.Rows[row], index);
+                return true;
+            case ["sample"]:
+                return _steady!.TakeSample();
+            case ["end"]:
+                return await _steady!.EndAsync();
             case ["sum"]:
                 var sum = 0L;
                 foreach (var accounts in Enumerable.Range(0, Load.RevenueAccount + 1).Chunk(64))
