@@ -127,7 +127,7 @@ internal static class CommandTree
         {
             // Scripts read the first word as a semantic version.
             var commit = ProductVersion.Commit is { } known ? $"+{known}" : "";
-            parseResult.InvocationConfiguration.Output.WriteLine($"{ProductVersion.Version}{commit} (format {Versions.Newest})");
+            parseResult.InvocationConfiguration.Output.WriteLine($"{ProductVersion.Version}{commit} (format {Versions.Current})");
             return ExitCodes.Success;
         }
     }

@@ -79,6 +79,9 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
     /// <summary>The newest version whose formats the members may write.</summary>
     public int Level { get; init; } = 1;
 
+    /// <inheritdoc cref="Members.Membership.HasSeats"/>
+    public bool HasSeats { get; init; }
+
     /// <summary>The health of the answering node, which need not be a voter.</summary>
     public MemberHealth Health { get; init; }
 

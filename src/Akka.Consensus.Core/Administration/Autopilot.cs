@@ -51,6 +51,15 @@ internal class Autopilot(Roster roster, GroupSettings settings)
         return added;
     }
 
+    /// <summary>Whether a node that is older than this build may be waiting to be added.</summary>
+    public bool ExpectsOlderNewcomer(TimeSpan now, Membership present, MemberMonitor monitor)
+    {
+        // A node that stands by greets only the members that it knows, until it has missed the leader for some time.
+        var hasEnoughLearners = ManagesMembers && present.With(MemberRole.Learner).Count() >= settings.MaxLearners;
+        return roster.ExpectsNewcomerBelow(Versions.Current)
+            || (hasEnoughLearners && !monitor.HasLedFor(now, Times.Stopped + Times.Timeout));
+    }
+
     /// <summary>The learners that have come back as another incarnation, are gone for long, or are gone and take the last place.</summary>
     public IReadOnlyList<NodeId> Departed(TimeSpan now, Membership present, MemberMonitor monitor) =>
     [

@@ -29,8 +29,8 @@ internal sealed record NewEpoch(int Epoch, long Group)
     /// <summary>The lowest epoch that the operator accepts for the tokens.</summary>
     public int MinTokenEpoch { get; init; }
 
-    /// <summary>The format of the new group, whichever the old one had.</summary>
-    public int Level { get; init; } = Versions.Current;
+    /// <summary>Whether the new group has seats, whatever the old one had.</summary>
+    public bool HasSeats { get; init; }
 
     // Above the configurations and revisions of all earlier epochs, including those that the survivor has not heard of. A group
     // runs out of ids after a few thousand changes.
@@ -105,7 +105,8 @@ internal sealed record NewEpoch(int Epoch, long Group)
             Epoch = Epoch,
             RestoredAt = Floor,
             Index = last,
-            Level = Level,
+            Level = Versions.Current,
+            HasSeats = HasSeats,
             Revision = First,
             Configuration = First,
             Members = [new Member(genesis.Node, MemberRole.Voter, last, genesis.Incarnation)],

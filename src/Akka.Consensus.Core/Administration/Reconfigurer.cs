@@ -133,8 +133,10 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     private Membership? NextStep(TimeSpan now)
     {
         var present = Membership;
-        if (present.Level < Versions.Current && Math.Max(Versions.Oldest, CommonVersion(now)) is var common && common > present.Level)
-            return present with { Level = common };
+        if (present.Level < Versions.Current && AreAllUpgraded(now))
+            return present.RaiseTo(Versions.Current);
+        if (present.Level < Versions.Oldest)
+            return present.RaiseTo(Versions.Oldest);
         if (present.Former.IsEmpty)
             return TryMakeStopSign(now, present) ?? TryRetire(now);
         var ready = present.With(MemberRole.Voter).Count(m => Monitor(now).IsReady(m, Role.RegisterAcceptor));
@@ -177,17 +179,21 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
             return null;
         if (Autopilot.Departed(now, present, monitor) is [_, ..] departed)
             return present.Retire(departed);
-        var newcomers = Autopilot.Newcomers(now, present, monitor)
-            .Where(id => monitor.Probe(now, id, effects) && monitor.ReportOf(now, id) is { IsMember: false });
+        var newcomers = Autopilot.Newcomers(now, present, monitor).Where(id =>
+            monitor.Probe(now, id, effects) && monitor.ReportOf(now, id) is { IsMember: false } report && report.Version >= present.Level);
         var change = new MembershipChange([], [.. newcomers.Take(Membership.MaxMembers - present.Members.Length)], []);
         return change.IsEmpty || FindRefusal(change) is not null
             ? null
             : change.Begin(present, NextIndex, id => monitor.ReportOf(now, id)!.Journal);
     }
 
-    /// <summary>The newest version that every member is known to have. Learners and leaving members read the log too.</summary>
-    private int CommonVersion(TimeSpan now) =>
-        Math.Min(Versions.Current, Membership.Members.Min(m => Monitor(now).VersionOf(now, m) ?? Versions.First));
+    /// <summary>
+    /// Whether every node is known to support this build's format. Learners and leaving members read the log too. A node that stands by
+    /// reads none, but the raise would keep it from ever replacing a voter.
+    /// </summary>
+    private bool AreAllUpgraded(TimeSpan now) =>
+        Membership.Members.All(m => Monitor(now).VersionOf(now, m) >= Versions.Current)
+        && !Autopilot.ExpectsOlderNewcomer(now, Membership, Monitor(now));
 
     private string? FindSilentVoters(TimeSpan now, Membership next)
     {

@@ -371,7 +371,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>This runs in the step in which phase 2 begins, so no other proposal of the ballot can come first.</summary>
     /// <remarks>
     /// A log of at most one entry has granted no lock, so <see cref="BeginEpoch"/> takes none away. A longer log has that entry already,
-    /// unless it is from before 2.0. Groups on disks cannot use <see cref="Members.RaiseTokens"/>, which their format lacks.
+    /// unless it is from before 2.0. Groups on disks cannot use <see cref="Members.RaiseTokens"/>, which format 4 lacks.
     /// A new group with seats stays in epoch 0. Otherwise the dump of an earlier one, restored over it, would lower the tokens.
     /// </remarks>
     private void RaiseTokens(Effects effects)
@@ -521,6 +521,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         return new StatusAnswer(id, self, election.Leader, HasLeader, voters)
         {
             Level = Membership.Level,
+            HasSeats = Membership.HasSeats,
             Machines = Machines?.Describe(now) ?? [],
         };
     }

@@ -54,6 +54,9 @@ internal sealed record Membership
     /// <summary>The newest version whose formats the members may write.</summary>
     public int Level { get; init; } = Versions.First;
 
+    /// <summary>Whether the group was created or restored with seats. Before format 6, only the format shows that.</summary>
+    public bool HasSeats { get => field || Level == Versions.Fifth; init; }
+
     /// <summary>Rises with every entry that changes the membership; 0 before the first.</summary>
     public long Revision { get; init; }
 
@@ -91,7 +94,7 @@ internal sealed record Membership
     public bool IsChanging => !Target.IsEmpty || !Former.IsEmpty;
 
     /// <summary>Its largest size in a message, in bytes.</summary>
-    public int Size => WireSize.Of(Level >= Versions.Fourth ? 8 : 6, FirstLeader?.Value)
+    public int Size => WireSize.Of(Level >= Versions.Sixth ? 9 : Level >= Versions.Fourth ? 8 : 6, FirstLeader?.Value)
         + Members.Sum(m => WireSize.Of(3, m.Id.Value))
         + Target.Concat(Former).Concat(Retired).Sum(id => WireSize.Of(id.Value));
 
@@ -111,6 +114,10 @@ internal sealed record Membership
     /// <summary>The first entry of a group of nodes with names: see <see cref="Bootstrap"/>.</summary>
     /// <param name="round">Orders the attempts to bootstrap. Each attempt is another group, even with the same voters.</param>
     /// <param name="voters">The first voters, with their journals.</param>
+    /// <remarks>
+    /// Each first voter computes this entry, and pledges are compared by <see cref="Group"/> alone. So it must be the entry that 1.0
+    /// computes, with the format of 1.0. The first leader raises that.
+    /// </remarks>
     public static Membership First(long round, IEnumerable<Member> voters)
     {
         var members = voters.DistinctBy(m => m.Id).OrderBy(m => m.Id)
@@ -126,7 +133,7 @@ internal sealed record Membership
         return new Membership
         {
             Group = unchecked((long)group.Value),
-            Level = Versions.Current,
+            Level = Versions.Fourth,
             Revision = round,
             Index = LogIndex.Zero.Next,
             Configuration = 1,
@@ -149,6 +156,9 @@ internal sealed record Membership
             lineage.Add(member.Journal ?? 0);
         return this with { Lineage = unchecked((long)lineage.Value) | 1 };
     }
+
+    /// <summary>This membership in a later format.</summary>
+    public Membership RaiseTo(int level) => this with { Level = level, HasSeats = HasSeats };
 
     /// <summary>The members that have a role.</summary>
     public IEnumerable<Member> With(MemberRole role) => Members.Where(m => m.Role == role);

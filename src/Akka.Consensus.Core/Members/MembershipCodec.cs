@@ -46,6 +46,9 @@ internal static class MembershipCodec
             writer.Write(membership.RestoredAt);
             writer.Write(membership.Index.Value);
         }
+
+        if (membership.Level >= Versions.Sixth)
+            writer.Write(membership.HasSeats ? 1 : 0);
     }
 
     /// <summary>Reads the membership; null if the snapshot has none.</summary>
@@ -57,9 +60,9 @@ internal static class MembershipCodec
         var membership = ReadSecondVersion(reader);
         if (membership.Level >= Versions.Third)
             membership = membership with { Lineage = reader.ReadNumber() };
-        return membership.Level >= Versions.Fourth
-            ? membership with { RestoredAt = reader.ReadNumber(), Index = new LogIndex(reader.ReadNumber()) }
-            : membership;
+        if (membership.Level >= Versions.Fourth)
+            membership = membership with { RestoredAt = reader.ReadNumber(), Index = new LogIndex(reader.ReadNumber()) };
+        return membership.Level >= Versions.Sixth ? membership with { HasSeats = reader.ReadNumber() != 0 } : membership;
     }
 
     private static Membership ReadSecondVersion(StateReader reader) => new()

@@ -122,6 +122,9 @@ internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool Is
     /// <summary>From a node without a group: of the groups that it reaches, the one that began first; 0 for none.</summary>
     public long OldestGroup { get; init; }
 
+    /// <summary>From a node without a group: the newest format that it supports; 0 before format 6.</summary>
+    public int Version { get; init; }
+
     /// <summary>In a reply: what the receiver should do.</summary>
     public Advice Advice { get; init; }
 }

@@ -126,6 +126,9 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
     /// <summary>Whether a node may yet be added. One whose greeting is late counts, because a node that stands by greets rarely.</summary>
     public bool ExpectsNewcomer(Membership present) => _heard.Any(h => WantsToJoin(h.Value.Hello) && present.Find(h.Key) is null);
 
+    /// <summary>Whether a node that may yet be added lacks a format.</summary>
+    public bool ExpectsNewcomerBelow(int format) => _heard.Values.Any(h => WantsToJoin(h.Hello) && h.Hello.Version < format);
+
     /// <inheritdoc cref="Newcomer.Contacts"/>
     public List<NodeId> Contacts(TimeSpan now) => IsStandingBy ? _newcomer.Contacts(now) : [];
 
@@ -161,7 +164,7 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
     {
         var (group, restoredAt) = (status.Membership.Group, status.Membership.RestoredAt);
         var hello = status.NewJournal is { } journal
-            ? _newcomer.Describe(now, bootstrap.Greet(journal), bootstrap.Search)
+            ? _newcomer.Describe(now, bootstrap.Greet(journal), bootstrap.Search) with { Version = Versions.Current }
             : new Hello(Voters, IsMember: true, Founder: null, IsReply: false) { Group = group, RestoredAt = restoredAt };
         return hello with
         {

@@ -33,7 +33,8 @@ internal sealed class SeatBootstrap(NodeId self, int voters, TimeSpan timeout, b
         else if (MayFound)
         {
             var first = Membership.First(round: 1, [new Member(_self, MemberRole.Voter, LogIndex.Zero.Next, journal.Incarnation)]);
-            effects.Send(RoleAddress.Acceptor(_self), new StorePledge(first with { Level = Versions.Fifth }, Replaces: null));
+            var seated = first with { Level = Versions.Current, HasSeats = true };
+            effects.Send(RoleAddress.Acceptor(_self), new StorePledge(seated, Replaces: null));
         }
     }
 

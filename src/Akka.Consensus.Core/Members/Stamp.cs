@@ -13,6 +13,12 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>See <see cref="Membership.RestoredAt"/>.</summary>
     public long RestoredAt { get; init; }
 
+    /// <summary>See <see cref="Membership.HasSeats"/>.</summary>
+    public bool GroupHasSeats { get; init; }
+
+    /// <summary>Whether the sender has a seat, rather than a data directory.</summary>
+    public bool IsSeated { get; init; }
+
     /// <summary>Whether the sender has joined a restored group, rather than being the node that an operator restored.</summary>
     public bool IsAdopted { get; init; }
 
@@ -23,11 +29,13 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
 
     /// <summary>The stamp of a node of this build.</summary>
-    public static Stamp Of(Membership membership, int version = Versions.Current) =>
-        new(membership.IsKnown ? membership.Group : null, membership.Epoch, membership.Level, version)
+    public static Stamp Of(Membership membership, bool isSeated = false) =>
+        new(membership.IsKnown ? membership.Group : null, membership.Epoch, membership.Level, Versions.Current)
         {
             Lineage = membership.Lineage,
             RestoredAt = membership.RestoredAt,
+            GroupHasSeats = membership.HasSeats,
+            IsSeated = isSeated,
         };
 
     /// <summary>Whether this stamp's group is a later restore of another's lineage. Format 2 has no lineage to compare.</summary>
@@ -42,12 +50,12 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     {
         if (sender.Version < Versions.Oldest)
             return Versions.PeerTooOld;
-        if (sender.Level == Versions.Fifth && Version < Versions.Fifth)
+        if (sender.GroupHasSeats && !IsSeated)
             return "That node's group keeps its voters in a database, but this node uses a data directory. Configure all nodes alike.";
+        if (GroupHasSeats && !sender.IsSeated)
+            return "This group keeps its voters in a database, but that node uses a data directory. Configure all nodes alike.";
         if (sender.Level > Version)
             return Versions.TooOld(sender.Level);
-        if (Math.Abs(sender.Version - Version) > 1)
-            return $"That node supports format {sender.Version}, and this node format {Version}. Upgrade all nodes one format at a time.";
         if (sender.Version < Level)
             return $"The group uses format {Level}, but that node supports only format {sender.Version}. Upgrade that node.";
         if (Group is null)

@@ -20,20 +20,17 @@ internal static class Versions
     /// <summary>Makes the results of state machines final, and lets a new group begin with all its voters.</summary>
     public const int Fourth = 4;
 
-    /// <summary>Adds <see cref="RaiseTokens"/>. Groups with seats begin at it, and no other group is raised to it.</summary>
+    /// <summary>Adds <see cref="RaiseTokens"/>. Only groups with seats have it. Groups on disks skip it.</summary>
     public const int Fifth = 5;
 
-    /// <summary>Adds the batches of Paxos Commit, and stacked votes.</summary>
+    /// <summary>Adds the batches of Paxos Commit, stacked votes, and <see cref="Membership.HasSeats"/>.</summary>
     public const int Sixth = 6;
 
     /// <summary>The oldest version that a running node may have, and the oldest format in which a leader takes commands.</summary>
     public const int Oldest = Fourth;
 
-    /// <summary>The version of this build for groups on disks.</summary>
-    public const int Current = Fourth;
-
-    /// <summary>The newest version that this build can read.</summary>
-    public const int Newest = Fifth;
+    /// <summary>The version of this build.</summary>
+    public const int Current = Sixth;
 
     /// <summary>Tells an operator that another node is too old to run beside this one.</summary>
     public const string PeerTooOld = "That node runs a version before 1.0, which cannot run beside this version. "
@@ -44,9 +41,9 @@ internal static class Versions
 
     /// <summary>Returns the level, if this build can read what a group writes at it.</summary>
     /// <exception cref="InvariantException">It cannot.</exception>
-    public static int RequireReadable(int level) => level <= Newest ? level : throw new InvariantException(TooOld(level));
+    public static int RequireReadable(int level) => level <= Current ? level : throw new InvariantException(TooOld(level));
 
     /// <summary>Tells an operator that this build is older than the group's level.</summary>
     public static string TooOld(int level) =>
-        $"The group uses format {level}, but this node supports only format {Newest}. Upgrade this node.";
+        $"The group uses format {level}, but this node supports only format {Current}. Upgrade this node.";
 }

@@ -72,9 +72,6 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>Whether the nodes have seats: their ids and journals are in a database, and pass from one process to the next.</summary>
     public bool HasSeats { get; init; }
 
-    /// <summary>The newest format that this node writes and announces.</summary>
-    public int Format => HasSeats ? Versions.Fifth : Versions.Current;
-
     /// <summary>How long a voter may be silent before a learner takes its place; null for ever.</summary>
     public TimeSpan? AutoReplaceAfter { get; init; }
 

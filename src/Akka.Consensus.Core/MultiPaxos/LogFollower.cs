@@ -57,7 +57,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSetting
         var isMember = Membership.IsKnown || state.Committed > LogIndex.Zero;
         var report = new MemberReport(state.Mark.Incarnation, LogIndex.Min(state.Committed, Applied), isMember);
         if (from.Role == Role.Proposer)
-            effects.SendWhenDurable(from, report with { Version = settings.Format, Release = settings.Release, IsFull = isFull });
+            effects.SendWhenDurable(from, report with { Version = Versions.Current, Release = settings.Release, IsFull = isFull });
     }
 
     /// <summary>Stores entries that continue this log, and asks for more.</summary>

@@ -29,11 +29,11 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
     public Membership Membership
     {
         get => _membership;
-        set => (_membership, _stamp) = (value, Stamp.Of(value, Format) with { IsAdopted = value.Epoch > 0 && !WasRestoredHere });
+        set => (_membership, _stamp) = (value, Stamp.Of(value, IsSeated) with { IsAdopted = value.Epoch > 0 && !WasRestoredHere });
     }
 
-    /// <inheritdoc cref="Core.MultiPaxos.GroupSettings.Format"/>
-    public int Format { private get; init; } = Versions.Current;
+    /// <summary>Whether this node has a seat, rather than a data directory.</summary>
+    public bool IsSeated { private get; init; }
 
     /// <summary>Whether an operator has begun the group on this node. Set it before the membership.</summary>
     public bool WasRestoredHere { private get; set; }

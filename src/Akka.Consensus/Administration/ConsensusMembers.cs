@@ -86,7 +86,7 @@ public sealed class ConsensusMembers : IConsensusMembers
                 if (answer.NotVoting(wanted).FirstOrDefault() is not { } voter)
                     return Describe(answer);
                 if (Clock.Now >= (deadline ??= Clock.Now + _client.Timeout))
-                    throw new OperationRefusedException(WhyNotVoting(voter, answer.Membership.Level));
+                    throw new OperationRefusedException(WhyNotVoting(voter, answer.Membership.HasSeats));
             }
 
             progress?.Report(Describe(answer));
@@ -126,9 +126,9 @@ public sealed class ConsensusMembers : IConsensusMembers
             cancellationToken).ConfigureAwait(false);
     }
 
-    private static string WhyNotVoting(MemberProgress voter, int format) => $"{voter.Id} is a voter, but does not vote. " + (voter.IsHeard
+    private static string WhyNotVoting(MemberProgress voter, bool seats) => $"{voter.Id} is a voter, but does not vote. " + (voter.IsHeard
         ? "The node is reachable, but does not store new entries. See its log, then repair it or replace it with a node that has a new id."
-        : Remedies.ForGroup(format).UnreachableNewVoter);
+        : Remedies.ForGroup(seats).UnreachableNewVoter);
 
     private static GroupMembers Describe(MembersAnswer answer) => new(answer.Membership.Configuration, answer.Leader.Value,
         answer.Membership.IsChanging,

@@ -12,7 +12,7 @@ internal static class Diagnosis
     public static GroupSummary Of(GroupStatus status, bool hasQuorum, Contention? contention)
     {
         var voters = status.Members.Count;
-        var remedies = Remedies.ForGroup(status.Level);
+        var remedies = Remedies.ForGroup(status.HasSeats);
         if (!hasQuorum)
         {
             var silent = status.Members.Where(m => !m.Reachable).Select(m => m.Id).ToList();

@@ -126,6 +126,9 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
     /// </summary>
     public IReadOnlyList<string> ForeignMembers { get; init; } = [];
 
+    /// <summary>Whether the voters have seats in a database.</summary>
+    internal bool HasSeats { get; init; }
+
     /// <summary>Stuck transactions and problems of participants, on any member of the cluster.</summary>
     internal IReadOnlyList<string> TransactionProblems { get; init; } = [];
 

@@ -195,6 +195,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
             [.. members])
         {
             Level = status.Level,
+            HasSeats = status.HasSeats,
             ForeignMembers = status.ForeignMembers,
             TransactionProblems = status.TransactionProblems,
             DatabaseProblem = status.DatabaseProblem is { } loss ? [Security.Printable.Text(loss)] : [],

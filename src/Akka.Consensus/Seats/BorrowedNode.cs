@@ -35,7 +35,7 @@ internal sealed class BorrowedNode : ISeatUser
     public BorrowedNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper, Loan loan)
     {
         (_system, _consensus, _keeper, _loan, _log) = (system, consensus, keeper, loan, system.ConsensusLog("seat"));
-        var identity = new GroupIdentity(() => _log) { Format = consensus.Settings.Limits.Format };
+        var identity = new GroupIdentity(() => _log) { IsSeated = true };
         _router = new Router(Id, consensus.Peers, keeper.Hold)
         {
             Identity = identity,

@@ -62,6 +62,7 @@ internal static class AnswerMapping
                     Leader = CommandMapping.ToProto(status.Leader),
                     IsLeaderHeard = status.IsLeaderHeard,
                     Level = status.Level,
+                    HasSeats = status.HasSeats,
                     Machines = { status.Machines.Select(StateMachineMapping.ToProto) },
                     CannotSnapshot = status.CannotSnapshot,
                     Group = status.Group,
@@ -114,6 +115,7 @@ internal static class AnswerMapping
             [.. from.StatusAnswer.Voters.Select(FromProto)])
         {
             Level = Math.Max(Versions.First, from.StatusAnswer.Level),
+            HasSeats = from.StatusAnswer.HasSeats || from.StatusAnswer.Level == Versions.Fifth,
             Health = HealthMapping.FromProto(from.StatusAnswer.Health),
             Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
             CannotSnapshot = from.StatusAnswer.CannotSnapshot,

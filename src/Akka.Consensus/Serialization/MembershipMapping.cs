@@ -55,6 +55,7 @@ internal static class MembershipMapping
             IsOnProbation = from.Hello.IsOnProbation,
             IsSearching = from.Hello.IsSearching,
             OldestGroup = (long)from.Hello.OldestGroup,
+            Version = from.Hello.Version,
             Advice = Enum.IsDefined((Advice)from.Hello.Advice) ? (Advice)from.Hello.Advice : Advice.None,
         },
         Body.RunsElsewhere =>
@@ -77,6 +78,7 @@ internal static class MembershipMapping
             Index = membership.Index.Value,
             Epoch = membership.Epoch,
             Level = membership.Level,
+            HasSeats = membership is { Level: >= Versions.Sixth, HasSeats: true },
             Revision = membership.Revision,
             Configuration = membership.Configuration,
             Members = { membership.Members.Select(ToProto) },
@@ -97,6 +99,7 @@ internal static class MembershipMapping
         Index = new LogIndex(from.Level >= Versions.Fourth ? from.Index : 0),
         Epoch = from.Epoch,
         Level = Math.Max(Versions.First, from.Level),
+        HasSeats = from is { Level: >= Versions.Sixth, HasSeats: true },
         Revision = from.Revision,
         Configuration = from.Configuration,
         FirstLeader = from.HasFirstLeader ? new NodeId(from.FirstLeader) : null,
@@ -113,7 +116,11 @@ internal static class MembershipMapping
         {
             Epoch = stamp.Epoch,
             Level = stamp.Level,
-            Version = stamp.Version,
+
+            // 1.0 refuses a version that is two above its own, and tells a node with a seat by version 5.
+            Version = Math.Min(stamp.Version, stamp.IsSeated ? Versions.Fifth : Versions.Fourth),
+            Format = stamp.Version >= Versions.Sixth ? stamp.Version : 0,
+            GroupHasSeats = stamp is { Level: >= Versions.Sixth, GroupHasSeats: true },
             Lineage = (ulong)stamp.Lineage,
             RestoredAt = stamp.RestoredAt,
             IsAdopted = stamp.IsAdopted,
@@ -126,6 +133,9 @@ internal static class MembershipMapping
 
     public static Stamp FromProto(Proto.Stamp from) => new(from.HasGroup ? (long)from.Group : null, from.Epoch, from.Level, from.Version)
     {
+        Version = Math.Max(from.Version, from.Format),
+        IsSeated = from.Version == Versions.Fifth,
+        GroupHasSeats = from.GroupHasSeats || from.Level == Versions.Fifth,
         Lineage = (long)from.Lineage,
         RestoredAt = from.RestoredAt,
         IsAdopted = from.IsAdopted,
@@ -164,6 +174,7 @@ internal static class MembershipMapping
             IsOnProbation = hello.IsOnProbation,
             IsSearching = hello.IsSearching,
             OldestGroup = (ulong)hello.OldestGroup,
+            Version = hello.Version,
             Advice = (int)hello.Advice,
         };
         if (hello.Founder is { } founder)

@@ -56,7 +56,7 @@ public sealed class ColdReplicaSpec
     private static ChangingGroup NewGroup(bool hasSeats, int voters)
     {
         var settings = new GroupSettings { HasSeats = hasSeats };
-        var group = new ChangingGroup(ChangingGroup.At(settings.Format, "d", "e"), settings, voters: voters);
+        var group = new ChangingGroup(ChangingGroup.At(Versions.Current, "d", "e"), settings, voters: voters);
         var hello = new Hello(voters, IsMember: true, Founder: null, IsReply: true);
         group.Greetings["b"] = group.Greetings["c"] = hello;
         group.Greetings["d"] = group.Greetings["e"] = hello with { IsOnProbation = true };

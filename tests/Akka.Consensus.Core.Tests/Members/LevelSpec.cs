@@ -28,6 +28,68 @@ public sealed class LevelSpec
         Assert.NotEqual(0, group.Proposed?.Lineage);
     }
 
+    [Theory]
+    [InlineData(Versions.Fourth, false)]
+    [InlineData(Versions.Fifth, true)]
+    public void A_format_of_the_last_release_should_rise_once_voters_and_learners_are_upgraded(int level, bool hasSeats)
+    {
+        var group = new ChangingGroup(At(level, "d"));
+        (int Voter, int? Learner)[] mixtures =
+            [(Versions.Fourth, Versions.Sixth), (Versions.Sixth, null), (Versions.Sixth, Versions.Fifth)];
+        foreach (var (voter, learner) in mixtures)
+        {
+            RunWith(voter, learner);
+            Assert.Null(group.Proposed);
+        }
+
+        RunWith(Versions.Sixth, Versions.Sixth);
+        Assert.Equal((Versions.Sixth, hasSeats), (group.Proposed?.Level, group.Proposed?.HasSeats));
+
+        void RunWith(int voter, int? learner)
+        {
+            // The last report of the learner must expire while the voter still holds the format back.
+            group.Others.Clear();
+            group.Run();
+            group.Voters["c"] = voter;
+            if (learner is { } version)
+                group.Others["d"] = Report(version) with { IsMember = true };
+            group.Run();
+        }
+    }
+
+    [Fact]
+    public void The_format_should_wait_for_an_old_node_that_stands_by_even_before_its_first_greeting()
+    {
+        var group = new ChangingGroup(At(Versions.Fourth), new GroupSettings { MaxLearners = 0 }, voters: 3);
+        var hello = new Hello(3, IsMember: false, Founder: null, IsReply: false);
+
+        group.Run(ticks: 10);
+        group.Greetings["d"] = hello;
+        group.Run();
+        Assert.Null(group.Proposed);
+
+        group.Greetings["d"] = hello with { Version = Versions.Sixth };
+        group.Run();
+        Assert.Equal(Versions.Sixth, group.Proposed?.Level);
+    }
+
+    [Theory]
+    [InlineData(Versions.Fourth, false)]
+    [InlineData(Versions.Sixth, true)]
+    public void A_newcomer_should_be_added_only_if_it_supports_the_format(int version, bool isAdded)
+    {
+        var group = new ChangingGroup(At(Versions.Sixth), voters: 3) { Others = { ["d"] = Report(version) } };
+        group.Greetings["d"] = new Hello(3, IsMember: false, Founder: null, IsReply: false);
+
+        group.Run();
+
+        Assert.Equal(isAdded, group.Proposed is not null);
+    }
+
+    [Fact]
+    public void The_first_entry_of_nodes_with_names_should_be_the_one_that_the_last_release_computes() =>
+        Assert.Equal(Versions.Fourth, Membership.First(round: 1, At(Versions.Current).Members).Level);
+
     [Fact]
     public void The_format_should_not_rise_above_that_of_the_leader()
     {

@@ -54,11 +54,11 @@ public sealed class MembershipSpec
     [InlineData(4, 1, 1, 1, "Upgrade all nodes to 1.0 first")]
     [InlineData(4, 2, 2, 2, "Upgrade all nodes to 1.0 first")]
     [InlineData(4, 3, 3, 3, "Upgrade all nodes to 1.0 first")]
-    [InlineData(4, 4, 6, 4, "one format at a time")]
-    [InlineData(6, 4, 4, 4, "one format at a time")]
-    [InlineData(5, 5, 4, 4, "uses format 5")]
-    [InlineData(5, 5, 6, 6, "uses format 6")]
-    public void Nodes_should_work_together_only_within_one_version_and_the_level(int version, int level, int other, int its, string? advice)
+    [InlineData(6, 4, 4, 4, null)]
+    [InlineData(6, 6, 7, 6, null)]
+    [InlineData(6, 6, 4, 4, "uses format 6, but that node supports only format 4")]
+    [InlineData(6, 6, 7, 7, "uses format 7")]
+    public void Nodes_should_work_together_only_if_both_support_the_format(int version, int level, int other, int its, string? advice)
     {
         var refusal = new Stamp(1, 0, level, version).FindRefusal(new Stamp(1, 0, its, other), RoleAddress.Proposer(A));
 
@@ -68,7 +68,7 @@ public sealed class MembershipSpec
     [Fact]
     public void A_journal_or_snapshot_of_a_later_level_should_say_which_version_it_needs()
     {
-        var later = Founded with { Level = Versions.Newest + 1 };
+        var later = Founded with { Level = Versions.Current + 1 };
         var state = new AcceptorState(A, Founded.ToQuorum(), incarnation: 1);
         Action[] reads =
         [

@@ -14,7 +14,6 @@ public sealed class SeatedGroupSpec
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly NodeId Self = LeaderRoleOfThree.Members[0];
-    private static readonly GroupSettings Seats = new() { HasSeats = true };
     private static readonly NewJournal Empty = new(Incarnation: 7, Pledge: null, HasEntries: false);
 
     [Fact]
@@ -27,7 +26,7 @@ public sealed class SeatedGroupSpec
         var first = Assert.IsType<StorePledge>(Assert.Single(effects.Items).Message).First;
         bootstrap.Tick(TimeSpan.Zero, Empty with { Pledge = first }, heard, effects);
 
-        Assert.Equal((Self, Versions.Fifth), (Assert.Single(first.Voters), first.Level));
+        Assert.Equal((Self, Versions.Current, true), (Assert.Single(first.Voters), first.Level, first.HasSeats));
         Assert.Equal(new CommitPledge(first.Group), effects.Items[^1].Message);
     }
 
@@ -103,27 +102,30 @@ public sealed class SeatedGroupSpec
         Assert.Equal(FencingToken.Of(3, 1001), Assert.IsType<Granted>(answer).Token);
     }
 
-    [Fact]
-    public void A_group_with_seats_should_take_only_nodes_with_seats()
+    [Theory]
+    [InlineData(Versions.Fifth)]
+    [InlineData(Versions.Sixth)]
+    public void A_group_with_seats_should_take_only_nodes_with_seats(int level)
     {
-        var group = Stamp.Of(ChangingGroup.At(Seats.Format), Seats.Format);
-        var (seated, onDisk) = (Stamp.Of(Membership.Unknown, Seats.Format), Stamp.Of(Membership.Unknown, new GroupSettings().Format));
+        var group = Stamp.Of(ChangingGroup.At(Versions.Fifth).RaiseTo(level), isSeated: true);
+        var (seated, onDisk) = (Stamp.Of(Membership.Unknown, isSeated: true), Stamp.Of(Membership.Unknown));
         var from = RoleAddress.Proposer(Self);
 
         Assert.Null(group.FindRefusal(seated, from) ?? seated.FindRefusal(group, from));
-        Assert.Contains("supports only format 4", group.FindRefusal(onDisk, from), StringComparison.Ordinal);
-        Assert.Contains("in a database", onDisk.FindRefusal(group, from), StringComparison.Ordinal);
+        Assert.Contains("that node uses a data directory", group.FindRefusal(onDisk, from), StringComparison.Ordinal);
+        Assert.Contains("this node uses a data directory", onDisk.FindRefusal(group, from), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(Versions.Fifth, Versions.Fourth)]
-    [InlineData(Versions.Fourth, Versions.Fifth)]
-    public void A_restored_group_should_have_the_format_of_its_node(int backup, int node)
+    [InlineData(Versions.Fifth, false)]
+    [InlineData(Versions.Fourth, true)]
+    public void A_restored_group_should_have_the_current_format_and_seats_only_if_its_node_has_one(int backup, bool hasSeats)
     {
         var snapshot = Snapshot.Of(new LogIndex(9), new Fingerprint(1), []);
 
-        var log = new NewEpoch(Epoch: 1, Group: 5) { Level = node }.Restore(new NodeId("d"), 7, snapshot, ChangingGroup.At(backup));
+        var log = new NewEpoch(Epoch: 1, Group: 5) { HasSeats = hasSeats }
+            .Restore(new NodeId("d"), 7, snapshot, ChangingGroup.At(backup));
 
-        Assert.Equal(node, log.Membership?.Level);
+        Assert.Equal((Versions.Current, hasSeats), (log.Membership?.Level, log.Membership?.HasSeats));
     }
 }

@@ -128,7 +128,7 @@ internal sealed class MembersCluster : Observer
     {
         if (role.Core is not Acceptor acceptor)
             return;
-        role.Node.Stamp = Stamp.Of(acceptor.Membership, Plan.Group.Format);
+        role.Node.Stamp = Stamp.Of(acceptor.Membership, Plan.Group.HasSeats);
         AcceptorStepped?.Invoke(role.Node, acceptor);
     }
 

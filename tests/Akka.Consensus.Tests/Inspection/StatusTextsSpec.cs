@@ -26,7 +26,10 @@ public sealed class StatusTextsSpec : ClusteredHosts
     [InlineData(false)]
     public void A_missing_seat_should_need_a_replica_and_no_disk(bool hasQuorum)
     {
-        var status = new GroupStatus("default", "0", "1", "0", [new("seat-0~00000001", null, false, true, "follower")]) { Level = 5 };
+        var status = new GroupStatus("default", "0", "1", "0", [new("seat-0~00000001", null, false, true, "follower")])
+        {
+            HasSeats = true,
+        };
 
         Assert.Contains("replica", Diagnosis.Of(status, hasQuorum, contention: null).Problems.Single(), StringComparison.Ordinal);
     }

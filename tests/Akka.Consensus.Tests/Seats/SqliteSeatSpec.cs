@@ -266,7 +266,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         {
             await using var replica = await StartAsync($"seats.restore-from = {Quoted(file)}", folder: folder);
             Assert.Equal("first", await replica.DecideAsync("second"));
-            Assert.True(replica.Consensus.Peers.Identity.Membership is { Epoch: 1, Level: Versions.Fifth });
+            Assert.True(replica.Consensus.Peers.Identity.Membership is { Epoch: 1, Level: Versions.Current, HasSeats: true });
         }
     }
 
@@ -290,7 +290,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         await using var voter = new SoleVoter(folder);
         await voter.LockOnceAsync();
         Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("key", "second").WaitAsync(Patience));
-        Assert.True(voter.Consensus.Peers.Identity.Membership is { Epoch: 1, Level: Versions.Fourth });
+        Assert.True(voter.Consensus.Peers.Identity.Membership is { Epoch: 1, Level: Versions.Current, HasSeats: false });
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Serialization;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;
@@ -111,6 +112,10 @@ public sealed class MembershipWireSpec
         new AcceptorCheckpoint(new Genesis(A, [], 1), 2, Ballot, Ballot, Index, new Fingerprint(1), [], Index) { IsAdmitted = false },
         Snapshot.Of(Index, new Fingerprint(1), MembershipCodec.ToBytes(Membership)),
         new Appended(Ballot, Index, [new RaiseTokens(BeginEpoch.MaxFloor)], Index),
+        new Appended(Ballot, Index, [new Reconfigure(Membership with { Level = 6, HasSeats = true }, IsStopSign: false)], Index),
+        Snapshot.Of(Index, new Fingerprint(1), MembershipCodec.ToBytes(Membership with { Level = 6, HasSeats = true })),
+        new Hello(3, IsMember: false, Founder: null, IsReply: false) { Version = Versions.Sixth },
+        new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, []) { Level = Versions.Sixth, HasSeats = true },
     ];
 
     [Fact]
@@ -120,5 +125,22 @@ public sealed class MembershipWireSpec
 
         Assert.All(All, wire.AssertComesBack);
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.Administration", All.OfType<IMessage>()));
+    }
+
+    [Theory]
+    [InlineData(Versions.Fourth, false, 4)]
+    [InlineData(Versions.Fifth, true, 5)]
+    [InlineData(Versions.Sixth, false, 4)]
+    [InlineData(Versions.Sixth, true, 5)]
+    public void A_stamp_should_show_the_last_release_its_own_version(int level, bool hasSeats, int shown)
+    {
+        var stamp = Stamp.Of(Membership with { Level = level, HasSeats = hasSeats }, hasSeats);
+
+        var sent = MembershipMapping.ToProto(stamp);
+
+        Assert.Equal(shown, sent.Version);
+        Assert.Equal(stamp, MembershipMapping.FromProto(sent));
+        sent.Format = 0;
+        Assert.Equal(stamp with { Version = shown }, MembershipMapping.FromProto(sent));
     }
 }

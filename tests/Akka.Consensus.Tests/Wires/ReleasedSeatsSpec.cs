@@ -90,7 +90,7 @@ public sealed class ReleasedSeatsSpec : TestBed
     private static async Task AssertGroupAsync(Replica replica, string id, long earlyToken, long lateToken)
     {
         Assert.InRange(await replica.TokenAsync(), lateToken + 1, long.MaxValue);
-        Assert.Equal((id, Versions.Fifth), (replica.Id, replica.Consensus.Peers.Identity.Membership.Level));
+        Assert.Equal((id, true), (replica.Id, replica.Consensus.Peers.Identity.Membership.HasSeats));
         Assert.Equal(3, replica.Keeper.Read(holder => holder.View.Table.Seats.Length));
         Assert.Equal([("early", earlyToken), ("late", lateToken)],
             (await replica.Locks.ListAsync()).Where(held => held.Name is "early" or "late").Select(held => (held.Name, held.Token.Value)));

@@ -27,7 +27,7 @@ internal sealed class Peers
         (_system, _settings) = (system, settings);
         Identity = new GroupIdentity(() => system.ConsensusLog())
         {
-            Format = settings.Limits.Format,
+            IsSeated = settings.Limits.HasSeats,
             IsDrill = settings.NodeId.Value.Length > 0 && Journal.DrillMark.Exists(settings.DataDirectory),
         };
         Book = new AddressBook(settings.Limits.ElectionTimeout);

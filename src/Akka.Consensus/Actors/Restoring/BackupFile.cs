@@ -79,9 +79,9 @@ internal static class BackupFile
         if (!bytes[content.Length..].SequenceEqual(SHA256.HashData(content)))
             throw new InvalidDataException($"{path} is truncated or damaged (checksum mismatch). Use another copy or an earlier backup.");
         var proto = Proto.Backup.Parser.ParseFrom(content);
-        if (proto.Version > Versions.Newest)
+        if (proto.Version > Versions.Current)
             throw new InvalidDataException($"The backup {path} has format {proto.Version}, but this program supports only formats up to "
-                + $"{Versions.Newest}. Use a newer version.");
+                + $"{Versions.Current}. Use a newer version.");
         return new Backup(MembershipMapping.FromProto(proto.Membership), EventMapping.FromProto(proto.Snapshot),
             RegisterMapping.Proposals(proto.Registers))
         {

@@ -96,7 +96,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     {
         Floor = BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch),
         MinTokenEpoch = MinTokenEpoch,
-        Level = _settings.Limits.Format,
+        HasSeats = _settings.Limits.HasSeats,
     };
 
     private Task AppendAsync(Role role, IEnumerable<IEvent> events) => UseAsync(role, _ => { }, events);

@@ -1,5 +1,4 @@
 using Akka.Consensus.Actors.Hooks;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Seats;
 
 namespace Akka.Consensus.Actors.Setups;
@@ -18,8 +17,8 @@ internal class Remedies(bool hasNames = false)
     public virtual string UnreachableNewVoter => "The node is unreachable, or has lost its journal. Start it with its own data directory. "
         + "If that is lost, replace it with a node that has a new id.";
 
-    /// <summary>A client does not share the voters' set-up, but only groups with seats have format 5.</summary>
-    public static Remedies ForGroup(int format) => format == Versions.Fifth ? new SeatRemedies() : new Remedies();
+    /// <summary>A client does not share the voters' set-up, so it goes by what the group reports.</summary>
+    public static Remedies ForGroup(bool hasSeats) => hasSeats ? new SeatRemedies() : new Remedies();
 
     public virtual string NoQuorum(QuorumView view) => $"Start {string.Join(", ", view.Unreachable)}, or check the network.";
 
