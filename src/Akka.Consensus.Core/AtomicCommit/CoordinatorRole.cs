@@ -42,6 +42,9 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     /// <summary>Paces the repeats to each participant.</summary>
     public ParticipantBackoff ParticipantBackoff { get; init; } = new(settings);
 
+    /// <summary>Whether all members of the Akka cluster can read stacked votes. Set by the shell.</summary>
+    public bool MayStack { get; set; }
+
     /// <summary>The stored state.</summary>
     public CoordinatorState State => state;
 

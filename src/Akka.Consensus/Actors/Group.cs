@@ -78,7 +78,7 @@ internal sealed class Group : UntypedActor
     {
         var coordinator = _cores.NewCoordinator();
         return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, _consensus.Settings.NodeId, active,
-            new FaultFinder(_consensus), () => _router.Local(Role.Coordinator)));
+            new FaultFinder(_consensus), _consensus.Peers.Formats, () => _router.Local(Role.Coordinator)));
     }
 
     protected override void OnReceive(object message)

@@ -26,6 +26,12 @@ internal sealed record TransactionList(string Process, IReadOnlyList<Transaction
     /// <summary>The problems of the process, which it sends to the nodes without a query.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
+    /// <summary>Sent with the <see cref="Problems"/>: the process's uid in the Akka cluster.</summary>
+    public long MemberUid { get; init; }
+
+    /// <summary>Sent with the <see cref="Problems"/>: the newest format that the process supports; 0 before format 6.</summary>
+    public int Format { get; init; }
+
     /// <summary>The process's node id, or empty. Null if the list reports only faults or problems.</summary>
     public string? Node { get; init; }
 

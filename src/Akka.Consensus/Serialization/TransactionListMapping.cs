@@ -19,6 +19,8 @@ internal static class TransactionListMapping
                 list.Faults.Where(f => f.Cause is not null).Select(f => new Proto.ParticipantFault { Name = f.Name, Cause = f.Cause }),
             },
             Problems = { list.Problems },
+            MemberUid = list.MemberUid,
+            Format = list.Format,
             IsTruncated = list.IsTruncated,
             Asked = { list.Asked },
         };
@@ -35,6 +37,8 @@ internal static class TransactionListMapping
             .. proto.Faults.Select(fault => new ParticipantFault(fault.Name, fault.Cause)),
         ],
         Problems = [.. proto.Problems],
+        MemberUid = proto.MemberUid,
+        Format = proto.Format,
         Node = proto.HasNode ? proto.Node : null,
         IsTruncated = proto.IsTruncated,
         Asked = [.. proto.Asked],

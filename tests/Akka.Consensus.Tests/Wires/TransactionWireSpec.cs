@@ -196,6 +196,7 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         }
 
         wire.AssertComesBack(new TransactionList("akka://a", []) { Faults = [new("a", Cause: null), new("b", "cannot recover.")] });
+        wire.AssertComesBack(new TransactionList("akka://a", []) { MemberUid = 7, Format = 6 });
     }
 
     [Fact(DisplayName = "A HoldLocks operation should round-trip unchanged")]

@@ -40,6 +40,7 @@ internal sealed class Peers
         };
         Routes = new Routes(system, settings.Group, gates);
         Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
+        Formats = new MemberFormats(() => State.Members);
     }
 
     /// <summary>The name of the group.</summary>
@@ -57,6 +58,8 @@ internal sealed class Peers
     public BorrowedRouters Borrowed { get; } = new();
 
     public ReportedProblems TransactionProblems { get; } = new();
+
+    public MemberFormats Formats { get; }
 
     public DatabaseStatus Database { get; } = new();
 
@@ -104,6 +107,10 @@ internal sealed class Peers
     /// <summary>The reachable members that run no node. They may lack this library, and would log each of its messages.</summary>
     public IEnumerable<NodeAddress> MembersWithoutNode =>
         State.Members.Where(m => !m.HasRole(_settings.Role)).Except(State.Unreachable).Select(m => m.Address);
+
+    /// <summary>The reachable members that run a node.</summary>
+    public IEnumerable<NodeAddress> MembersWithNode =>
+        State.Members.Where(m => m.HasRole(_settings.Role)).Except(State.Unreachable).Select(m => m.Address);
 
     /// <summary>The known addresses of voters.</summary>
     public IEnumerable<NodeAddress> Places => Book.Addresses;

@@ -4,8 +4,8 @@ using Akka.Consensus.Actors;
 namespace Akka.Consensus.Transactions.Runtime;
 
 /// <summary>
-/// The problems with transactions that the cluster's members have reported to this node lately. So a status needs no query of all members,
-/// and a cluster without problems sends nothing. Thread-safe.
+/// The problems with transactions that the cluster's members have reported to this node lately. So a status needs no query of all members.
+/// Thread-safe.
 /// </summary>
 internal sealed class ReportedProblems
 {
@@ -32,7 +32,10 @@ internal sealed class ReportedProblems
     {
         foreach (var old in _reports.Where(report => !report.Value.IsRecent))
             _reports.TryRemove(old);
-        _reports[process] = new Report(problems, Clock.Now);
+        if (problems.Count == 0)
+            _reports.TryRemove(process, out _);
+        else
+            _reports[process] = new Report(problems, Clock.Now);
     }
 
     private sealed record Report(IReadOnlyList<string> Problems, TimeSpan At)
