@@ -46,6 +46,7 @@ public sealed class FormerStoreUpgradeSpec(PostgresServer server) : IClassFixtur
         await cluster.RollAsync(load, "node-2", Tool.Executable);
         await cluster.RollAsync(load, "node-3", Tool.Executable);
 
+        await cluster.UntilLevelIsRaisedAsync();
         await cluster.EachVoterVotesAsync();
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));

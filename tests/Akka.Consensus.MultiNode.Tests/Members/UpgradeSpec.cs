@@ -42,7 +42,14 @@ public sealed class UpgradeSpec
         foreach (var command in new[] { "health", "members", "cluster show", "lock old -- true", "decide size large" })
             await RunReleasedAsync(cluster, release, command);
 
-        await cluster.RollAsync(load, "node-1", release);
+        // From now on, the release refuses the data, and leaves it intact.
+        await cluster.StopAsync("node-1");
+        cluster.Program = release;
+        Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
+        Assert.Contains($"The group uses format {Versions.Sixth}", cluster.LogOf("node-1"), StringComparison.Ordinal);
+        cluster.Program = Tool.Executable;
+        await cluster.HealAsync();
+        await cluster.EachVoterVotesAsync();
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
     }
@@ -96,7 +103,15 @@ public sealed class UpgradeSpec
             await load.GoesOnAsync();
         }
 
+        // Transactions are in flight while the format rises, and then while each node recovers its journals of both formats.
         await cluster.UntilLevelIsRaisedAsync();
+        foreach (var node in cluster.Nodes)
+        {
+            await load.GoesOnAsync();
+            await cluster.StopAsync(node);
+            await cluster.HealAsync();
+        }
+
         await load.GoesOnAsync();
         await load.JudgeAsync();
         await cluster.EachVoterVotesAsync();

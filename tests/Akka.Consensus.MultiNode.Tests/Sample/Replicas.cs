@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Consensus.Inspection;
+using Akka.Consensus.Locks;
 using Xunit.Abstractions;
 
 namespace Akka.Consensus.MultiNode.Tests.Sample;
@@ -141,6 +142,8 @@ internal sealed partial class Replicas : IAsyncDisposable
         await Voting.EachVoterVotesAsync(client);
         return true;
     });
+
+    public Task<GroupStatus> StatusAsync() => AskAsync(client => ReplicatedLocks.Get(client).GetStatusAsync(Patience));
 
     public Task<int> LeaderAsync() => AskAsync(async client =>
     {

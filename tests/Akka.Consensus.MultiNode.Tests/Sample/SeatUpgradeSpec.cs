@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Members;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -37,6 +38,8 @@ public sealed class SeatUpgradeSpec(ITestOutputHelper output)
             await customers.UntilServedAsync(All);
         }
 
+        await UntilAsync(async () => await replicas.StatusAsync() is { Level: Versions.Current, HasSeats: true });
+        await customers.UntilServedAsync(All);
         await customers.StopAndJudgeAsync();
         Assert.Empty(customers.Failures);
     }
