@@ -27,7 +27,7 @@ internal sealed class Peers
         (_system, _settings) = (system, settings);
         Identity = new GroupIdentity(() => system.ConsensusLog())
         {
-            Format = settings.Limits.Format,
+            IsSeated = settings.Limits.HasSeats,
             IsDrill = settings.NodeId.Value.Length > 0 && Journal.DrillMark.Exists(settings.DataDirectory),
         };
         Book = new AddressBook(settings.Limits.ElectionTimeout);
@@ -41,6 +41,7 @@ internal sealed class Peers
         Routes = new Routes(system, settings.Group, gates);
         Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
         Frames = new ParticipantFrames(this);
+        Formats = new MemberFormats(() => State.Members);
     }
 
     /// <summary>The name of the group.</summary>
@@ -58,6 +59,8 @@ internal sealed class Peers
     public BorrowedRouters Borrowed { get; } = new();
 
     public ReportedProblems TransactionProblems { get; } = new();
+
+    public MemberFormats Formats { get; }
 
     public DatabaseStatus Database { get; } = new();
 
@@ -107,6 +110,10 @@ internal sealed class Peers
     /// <summary>The reachable members that run no node. They may lack this library, and would log each of its messages.</summary>
     public IEnumerable<NodeAddress> MembersWithoutNode =>
         State.Members.Where(m => !m.HasRole(_settings.Role)).Except(State.Unreachable).Select(m => m.Address);
+
+    /// <summary>The reachable members that run a node.</summary>
+    public IEnumerable<NodeAddress> MembersWithNode =>
+        State.Members.Where(m => m.HasRole(_settings.Role)).Except(State.Unreachable).Select(m => m.Address);
 
     /// <summary>The known addresses of voters.</summary>
     public IEnumerable<NodeAddress> Places => Book.Addresses;
