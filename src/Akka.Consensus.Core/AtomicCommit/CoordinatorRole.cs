@@ -43,7 +43,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     public ParticipantBackoff ParticipantBackoff { get; init; } = new(settings);
 
     /// <summary>Whether all members of the Akka cluster can read stacked votes. Set by the shell.</summary>
-    public bool MayStack { get; set; }
+    public Func<bool> MayStack { private get; set; } = static () => false;
 
     /// <summary>The stored state.</summary>
     public CoordinatorState State => state;
@@ -278,12 +278,13 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             return;
         }
 
-        var isBatched = run is { Request: not null, Transaction.Protocol: CommitProtocol.PaxosCommit } && _membership.Level >= Versions.Sixth;
+        var isBatched = run is { Request: not null, Transaction.Protocol: CommitProtocol.PaxosCommit }
+            && _membership.Level >= Versions.Sixth;
         var coordinator = Add(isBatched ? NewBatching(run.Transaction, _batches) : NewCoordinator(run.Transaction));
         if (run.Request is not null)
         {
             (coordinator.Request, coordinator.MaxSilence, coordinator.Forgets) = (run.Request, run.MaxSilence, _forgets);
-            (coordinator.TraceParent, coordinator.MayStack) = (run.TraceParent, isBatched && MayStack);
+            (coordinator.TraceParent, coordinator.MayStack) = (run.TraceParent, isBatched && MayStack());
         }
 
         Await(now, run, coordinator, effects);

@@ -77,8 +77,9 @@ internal sealed class Group : UntypedActor
     private RoleIncarnation NewCoordinator(ActiveTransactions active)
     {
         var coordinator = _cores.NewCoordinator();
+        coordinator.MayStack = () => _consensus.Peers.Formats.AllSupport(Versions.Sixth);
         return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, _consensus.Settings.NodeId, active,
-            new FaultFinder(_consensus), _consensus.Peers.Formats, () => _router.Local(Role.Coordinator))
+            new FaultFinder(_consensus), () => _router.Local(Role.Coordinator))
         {
             Frames = new CoordinatorFrames(coordinator, _router, _consensus.Peers.Participants, _consensus.Settings.Commit),
         });

@@ -68,7 +68,7 @@ internal static class TransactionEventMapping
         {
             Stacked = [.. stored.VotesCheckpoint.Stacked.Select(FromProto)],
         },
-        Body.VoteBatch => FromProto(stored.VoteBatch),
+        Body.VoteBatch => BatchFrom(stored.VoteBatch),
         Body.VotesAccepted => new VotesAccepted(TransactionMapping.FromProto(stored.VotesAccepted.Transaction),
             CommandMapping.FromProto(CommandMapping.Whole(stored.VotesAccepted.Votes).Ballot),
                 RegisterMapping.Proposals(stored.VotesAccepted.Votes)),
@@ -101,7 +101,7 @@ internal static class TransactionEventMapping
         Ended = { batch.Ended.Select(Write) },
     };
 
-    public static VoteBatch FromProto(Proto.VoteBatch proto) => new([.. proto.Begun.Select(TransactionMapping.FromProto)],
+    public static VoteBatch BatchFrom(Proto.VoteBatch proto) => new([.. proto.Begun.Select(TransactionMapping.FromProto)],
         [.. proto.Prepared.Select(FromProto)], [.. proto.Ended.Select(FromProto)]);
 
     private static Proto.YesVotes Write(YesVotes votes) => new()

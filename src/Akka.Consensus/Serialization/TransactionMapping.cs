@@ -109,7 +109,7 @@ internal static class TransactionMapping
     public static IMessage Read(Proto.TransactionMessage from) => from.BodyCase switch
     {
         Body.Frame => new Frame([.. from.Frame.Items.Select(item => new FrameItem(item.Participant, Read(item.Message)))]),
-        Body.StoreBatch => new StoreBatch(from.StoreBatch.Number, TransactionEventMapping.FromProto(from.StoreBatch)),
+        Body.StoreBatch => new StoreBatch(from.StoreBatch.Number, TransactionEventMapping.BatchFrom(from.StoreBatch)),
         Body.BatchStored => new BatchStored(from.BatchStored.Number, [.. from.BatchStored.Begun], [.. from.BatchStored.Prepared]),
         Body.NeedPredecessor => new NeedPredecessor(FromProto(from.NeedPredecessor)),
         Body.Run => Read(from.Run),

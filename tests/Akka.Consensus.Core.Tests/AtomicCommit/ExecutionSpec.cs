@@ -28,7 +28,8 @@ public sealed class ExecutionSpec
     [InlineData("only asks", "none silent", Late, "InDoubt")]
     [InlineData("has committed", "none none", InTime, "Committed 0")]
     [InlineData("has committed", "silent silent", Late, "Committed 0")]
-    [InlineData("is forgotten", "none none", InTime, "Forgotten")]
+    [InlineData("is forgotten", "none none", InTime, "Attempt")]
+    [InlineData("is forgotten", "commit commit", InTime, "Committed 2")]
     [InlineData("is forgotten", "none silent", InTime, "Await 1")]
     [InlineData("is forgotten", "none silent", Late, "InDoubt")]
     [InlineData("Repeated", "none none", InTime, "Forgotten")]
@@ -84,6 +85,18 @@ public sealed class ExecutionSpec
         var execution = new Execution(Tag with { IsRepeatable = false }, Deadline, new CommitSettings());
 
         Assert.Equal("Aborted Overloaded", Describe(Reach("gets no turn", execution, TimeSpan.Zero)));
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 5)]
+    public void A_forgotten_attempt_should_not_be_repeated_if_its_receipts_may_be_gone(bool isRepeatable, int minutes)
+    {
+        var execution = new Execution(Tag with { IsRepeatable = isRepeatable }, TimeSpan.MaxValue, new CommitSettings());
+        var now = TimeSpan.FromMinutes(minutes);
+        Reach("is forgotten", execution, now);
+
+        Assert.IsType<Step.Forgotten>(execution.OnReceipts(now, [ReportOf("none"), ReportOf("none")]));
     }
 
     [Fact]

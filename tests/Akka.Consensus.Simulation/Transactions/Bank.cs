@@ -165,7 +165,7 @@ internal sealed class Bank
         Group.Add(node, new RoleAddress(Role.Coordinator, id.Value), () =>
         {
             var coordinators = cores.NewCoordinators(id, Plan, World.Random.Next());
-            coordinators.MayStack = true;
+            coordinators.MayStack = static () => true;
             return coordinators;
         });
     }

@@ -40,6 +40,9 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
     private static readonly VoteDetail Detail = new(1, AbortCause.Repeated, Operation, 4);
     private static readonly Receipt Receipt = new(Tag.Key, 2, IsRepeatable: true, TimeSpan.FromDays(20_000), Operation, Refusal: null);
 
+    private static readonly VoteBatch Batch = new([Paxos], [new YesVotes(Paxos, [new Predecessor(1, "a#1")])],
+        [new VotesEnded("b#2", Paxos.SerialNumber, Decision.Abort, "why")]);
+
     private static readonly IMessage[] Sent =
     [
         new Run(Client, 1, Paxos, [Operation, Operation.None], TimeSpan.FromSeconds(3)),
@@ -106,6 +109,14 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         new Core.AtomicCommit.Prepare(TwoPhase, Operation, Tag with { LongId = new(new string('x', 128)) }) { TraceParent = "00-1" },
         new Voted(TwoPhase, Vote.No, "barred", new VoteDetail(0, AbortCause.Conflict) { Barrier = 9 }),
         new Core.AtomicCommit.Prepare(TwoPhase, Operation with { Members = Value.Of("ab") }, Tag with { Barriers = [0, 9] }),
+        new Prepare(Paxos, Operation.None, Tag) { IsBatched = true, MayStack = true },
+        new Voted(Paxos, Vote.Yes, null, Detail) { After = Paxos with { Serial = 6 }, HoldsReads = true },
+        new Wound(Paxos, Timestamp: 3),
+        new Waiting(Id, LetsReadsPass: true),
+        new StoreBatch(9, Batch),
+        new BatchStored(9, ["a#1"], ["b#2"]),
+        new NeedPredecessor(Paxos),
+        new Frame([new("c", new Acknowledged(Paxos, Decision.Commit)), new("d", new Forget(Id))]),
     ];
 
     private static readonly IEvent[] Stored =
@@ -163,6 +174,10 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         new VotesAccepted(Paxos, new Ballot(3, new NodeId("node-2")), Votes),
         new VotesPromised(Paxos, new Ballot(3, new NodeId("node-2")), [Votes[0].Instance]),
         new VotesCheckpoint(Instances, [Paxos], [new VotesEnded("name", Serial, Decision.Abort, "why")], [Serial]),
+        Batch,
+        new VotesCheckpoint([], [Paxos], [], []) { Stacked = Batch.Prepared },
+        new Prepared(Paxos, Operation, IsReadOnly: false, Tag) { After = new("below") },
+        new ParticipantCheckpoint([new(Paxos, Operation, BranchState.Prepared, null, false, Tag) { After = new("below") }], [], [], []),
     ];
 
     /// <summary>At least one sample of each type.</summary>

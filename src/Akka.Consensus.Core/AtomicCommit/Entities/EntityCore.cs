@@ -267,7 +267,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         }
     }
 
-    /// <summary>An operation that cannot be read, or for which the application throws, gets a no. That affects no other transaction.</summary>
+    /// <summary>An operation that cannot be read, or for which the application throws, gets a no. Others are not affected.</summary>
     private void Prepare(TimeSpan now, PrepareBranch prepare, Effects effects)
     {
         var id = prepare.Transaction.Id;

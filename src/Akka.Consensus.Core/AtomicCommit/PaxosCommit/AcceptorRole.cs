@@ -167,8 +167,7 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             .ToList();
         var bundle = _bundles.GetValueOrDefault(VoteValue.NameOf(transaction));
         var details = votes.Select(vote => bundle?.GetValueOrDefault(vote.Instance.Part)?.Detail).OfType<VoteDetail>();
-        effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value),
-            new Collected(transaction, votes) { Details = [.. details] });
+        effects.SendWhenDurable(CoordinatorOf(transaction), new Collected(transaction, votes) { Details = [.. details] });
     }
 
     private void OnBatch(TimeSpan now, RoleAddress from, StoreBatch store, Effects effects)
@@ -230,6 +229,8 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             StoreBundle(transaction, effects); // so that an abort names only the participants that have not voted
         base.Receive(now, from, prepare.Prepare, effects);
     }
+
+    private static RoleAddress CoordinatorOf(Transaction transaction) => new(Role.Coordinator, transaction.Coordinator.Value);
 
     private static bool AllBelongTo(Transaction transaction, IEnumerable<InstanceId> instances)
     {
@@ -300,8 +301,9 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         if (_votes.Stacked(instance.Name) is { } stacked)
         {
             // A participant proposes a vote only when it is no longer stacked.
-            if (vote.Vote == Vote.Yes && stacked.After.Any(each => each.Participant == position))
-                _votes.Store(new([], [stacked with { After = [.. stacked.After.Where(each => each.Participant != position)] }], []), effects);
+            var others = stacked.After.Where(each => each.Participant != position).ToList();
+            if (vote.Vote == Vote.Yes && others.Count < stacked.After.Count)
+                _votes.Store(new VoteBatch([], [stacked with { After = others }], []), effects);
             return;
         }
 
@@ -313,8 +315,9 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
 
         var box = BundleOf(instance.Name);
         // A participant of release 1.0 does not vote to the coordinator, which has the votes of the others.
-        if (_membership.Level >= Versions.Sixth && vote.Vote == Vote.Yes && vote.Detail?.Participant == position && !box.ContainsKey(from.Name))
-            effects.Send(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new Voted(transaction, Vote.Yes, null, vote.Detail));
+        if (_membership.Level >= Versions.Sixth && vote.Vote == Vote.Yes && vote.Detail?.Participant == position
+            && !box.ContainsKey(from.Name))
+            effects.Send(CoordinatorOf(transaction), new Voted(transaction, Vote.Yes, null, vote.Detail));
         box[from.Name] = vote;
         if (vote.Vote != Vote.No
             && !transaction.Participants.All(p => box.ContainsKey(p)

@@ -30,7 +30,8 @@ internal class BatchingCoordinator(Transaction transaction, CommitSettings setti
 
     private bool HasAllVotes => Array.IndexOf(_votes, null) < 0;
 
-    public override bool DelaysAnswer(TimeSpan now) => base.DelaysAnswer(now) && !(Decision == AtomicCommit.Decision.Commit && AreReadsHeld);
+    public override bool DelaysAnswer(TimeSpan now) =>
+        base.DelaysAnswer(now) && !(Decision == AtomicCommit.Decision.Commit && AreReadsHeld);
 
     /// <summary>The votes to propose; null while one is missing. A predecessor that has committed is no longer named.</summary>
     public YesVotes? FindVotes(Predicate<Transaction> hasCommitted)

@@ -56,7 +56,7 @@ internal sealed record Concluded(string Name, Decision Decision, string? Reason)
 /// <summary>Asks an acceptor to store a batch. The number only paces the batches.</summary>
 internal sealed record StoreBatch(long Number, VoteBatch Batch) : IMessage;
 
-/// <summary>An acceptor has durably stored these parts of a batch. For any other, it sends what it would for a single transaction.</summary>
+/// <summary>An acceptor has durably stored these parts of a batch. It responds to the others one by one.</summary>
 /// <param name="Number">The batch.</param>
 /// <param name="Begun">The names of the transactions that are registered.</param>
 /// <param name="Prepared">The names of the transactions whose votes are accepted, if their predecessors commit.</param>

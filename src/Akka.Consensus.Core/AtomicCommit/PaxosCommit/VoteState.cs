@@ -226,8 +226,9 @@ internal class VoteState : AcceptorState
         }
 
         _stacked.Remove(name);
-        Recover(new VotesAccepted(transaction, Ballot.Zero,
-            Array.ConvertAll(VoteValue.InstancesOf(transaction), instance => new Proposal(instance, VoteValue.Of(AtomicCommit.Vote.Yes, reason: null)))));
+        var yes = VoteValue.Of(AtomicCommit.Vote.Yes, reason: null);
+        var proposals = Array.ConvertAll(VoteValue.InstancesOf(transaction), instance => new Proposal(instance, yes));
+        Recover(new VotesAccepted(transaction, Ballot.Zero, proposals));
     }
 
     /// <summary>The votes on an ended transaction are resolved at once, because its outcome will be forgotten.</summary>

@@ -55,16 +55,19 @@ internal sealed class CoordinatorFrames(CoordinatorRole coordinator, Router rout
         return true;
     }
 
-    /// <summary>The process is known to be a member. Each item is checked as if it had come alone from there.</summary>
+    /// <summary>The items that would be accepted if each had come alone from this member.</summary>
+    public static IEnumerable<FrameItem> AuthenticItems(Frame frame, Address member, bool isSealed)
+    {
+        var prefix = $"{member}/";
+        return frame.Items.Where(item => item.Message is Voted or Acknowledged
+            && (isSealed || MovableParticipants.IsName(item.Participant) || item.Participant.StartsWith(prefix, StringComparison.Ordinal))
+            && SenderCheck.Passes(new RoleAddress(Role.Participant, item.Participant), Origin.ItsParticipant, item.Message));
+    }
+
     private void Unpack(TimeSpan now, Packet packet, Frame frame, Address process, Effects effects)
     {
-        var prefix = $"{process}/";
-        foreach (var (name, message) in frame.Items)
+        foreach (var (name, message) in AuthenticItems(frame, process, packet.IsSealed))
         {
-            var from = new RoleAddress(Role.Participant, name);
-            if (!(packet.IsSealed || MovableParticipants.IsName(name) || name.StartsWith(prefix, StringComparison.Ordinal))
-                || message is not (Voted or Acknowledged) || !SenderCheck.Passes(from, Origin.ItsParticipant, message))
-                continue;
             if (!_hosts.ContainsKey(name))
             {
                 routes.NoteHost(process, name);
@@ -73,7 +76,7 @@ internal sealed class CoordinatorFrames(CoordinatorRole coordinator, Router rout
             }
 
             _hosts[name] = new Host(packet.From.Name, now + settings.Patience);
-            coordinator.Receive(now, from, message, effects);
+            coordinator.Receive(now, new RoleAddress(Role.Participant, name), message, effects);
         }
     }
 

@@ -4,13 +4,12 @@ using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Backpressure;
-using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Transactions.Runtime;
 
 /// <summary>The hooks of a coordinator: records its active transactions, and finds out why a participant does not respond.</summary>
 internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self, ActiveTransactions active, FaultFinder faults,
-    MemberFormats formats, Func<IActorRef?> actor) : RoleHooks
+    Func<IActorRef?> actor) : RoleHooks
 {
     private const int MaxSuspects = 16;
 
@@ -22,7 +21,6 @@ internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self,
 
     public override void Ticked(TimeSpan now)
     {
-        coordinator.MayStack = formats.AllSupport(Versions.Sixth);
         active.Update(_name, _ages.Update(now, coordinator.Active));
         if (_diagnosis.IsCompleted && coordinator.ParticipantBackoff.TakeSuspects(now, MaxSuspects) is [_, ..] suspects)
             _diagnosis = DiagnoseAsync(suspects);

@@ -61,7 +61,8 @@ internal static class BatchMutants
         var cores = new RequestCores
         {
             Others = new Voters(bug),
-            NewParticipant = (id, settings, isEntity) => new Participant(id, settings, isEntity, bug) { Chains = new Chains(settings, bug) },
+            NewParticipant = (id, settings, isEntity) =>
+                new Participant(id, settings, isEntity, bug) { Chains = new Chains(settings, bug) },
             NewEntity = (role, code) => new Rules(role, code, bug) { Reads = new Barrier(role.Settings, bug) },
         };
         return new(name, request => new RequestsRun(request, cores).Run(request.Seed), Seeds: 1000, oracle);
@@ -103,11 +104,13 @@ internal static class BatchMutants
             : base.ValueWithoutVote(participant);
     }
 
-    private sealed class Participant(string name, CommitSettings settings, bool isEntity, Bug bug) : ParticipantRole(name, settings, isEntity)
+    private sealed class Participant(string name, CommitSettings settings, bool isEntity, Bug bug)
+        : ParticipantRole(name, settings, isEntity)
     {
-        public override ParticipantCheckpoint CreateCheckpoint() => base.CreateCheckpoint() is var kept && bug == Bug.CheckpointLosesTheChain
-            ? kept with { Branches = [.. kept.Branches.Select(branch => branch with { After = null })] }
-            : kept;
+        public override ParticipantCheckpoint CreateCheckpoint() =>
+            base.CreateCheckpoint() is var kept && bug == Bug.CheckpointLosesTheChain
+                ? kept with { Branches = [.. kept.Branches.Select(branch => branch with { After = null })] }
+                : kept;
 
         protected override void Store(IEvent change, Effects effects) =>
             base.Store(bug == Bug.PredecessorIsNotStored && change is Prepared vote ? vote with { After = null } : change, effects);
@@ -138,7 +141,8 @@ internal static class BatchMutants
         protected override bool IsOlder(Branch top, Branch attempt) => bug == Bug.BaseMayBeYounger || base.IsOlder(top, attempt);
     }
 
-    private sealed class Rules(ParticipantRole role, IEntityCode<WriteHistory> code, Bug bug) : EntityCore<WriteHistory>(role, code, new([]))
+    private sealed class Rules(ParticipantRole role, IEntityCode<WriteHistory> code, Bug bug)
+        : EntityCore<WriteHistory>(role, code, new([]))
     {
         protected override bool AreFree(IReadOnlyList<string> keys, bool isWrite, Branch? top) => true;
 
