@@ -222,7 +222,10 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
     public void Every_message_and_event_should_have_a_sample()
     {
         IMessage[] reminders =
-            [new WoundsDue(), new ForgettingDue(), new QueriesDue(), new Core.AtomicCommit.Entities.ExpiryDue(), new FaultsFound([])];
+        [
+            new WoundsDue(), new ForgettingDue(), new QueriesDue(), new Core.AtomicCommit.Entities.ExpiryDue(), new FaultsFound([]),
+            new BatchDue(), new Core.AtomicCommit.Entities.ReadsDue(),
+        ];
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent.Concat(reminders).ToArray()));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Stored));
     }
