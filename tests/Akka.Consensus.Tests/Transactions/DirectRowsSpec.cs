@@ -176,6 +176,16 @@ public sealed class DirectRowsSpec(PostgresServer server) : TestBed, IClassFixtu
     }
 
     [Fact]
+    public async Task A_write_behind_a_lone_deferred_handler_should_be_stored()
+    {
+        await StartAsync();
+        var writer = Writer("deferring");
+        await EventsAsync(writer);
+
+        Assert.Equal("stored", await writer.Ask<string>("write behind a deferred handler", Patience));
+    }
+
+    [Fact]
     public async Task A_cancelled_commit_should_not_be_confirmed()
     {
         using var pair = new PostgresWithStandby();

@@ -42,6 +42,11 @@ public sealed class RowWriter(string id, bool isDirect) : UntypedPersistentActor
             case "defer":
                 DeferAsync(Sender, asker => asker.Tell("stored"));
                 break;
+            case "write behind a deferred handler":
+                var caller = Sender;
+                PersistAsync("first", _ => PersistAsync("second", _ => caller.Tell("stored")));
+                Self.Tell("defer", ActorRefs.Nobody);
+                break;
             case GetJournal:
                 Sender.Tell(Journal);
                 break;

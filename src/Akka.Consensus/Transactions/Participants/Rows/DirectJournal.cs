@@ -164,6 +164,9 @@ internal sealed class DirectJournal
             if (_summary is not { } summary)
             {
                 _summary = (message, sender);
+                // The plugin fails a write of only deferred handlers. Akka then sends the next write only after a handler.
+                if (message is WriteMessagesFailed)
+                    _actor.Tell(message, sender);
                 return;
             }
 
@@ -171,7 +174,8 @@ internal sealed class DirectJournal
             if (--_missing > 0)
                 return;
             _front.CountInPlugin(-1);
-            _actor.Tell(summary.Message, summary.Sender);
+            if (summary.Message is not WriteMessagesFailed)
+                _actor.Tell(summary.Message, summary.Sender);
         }
     }
 }
