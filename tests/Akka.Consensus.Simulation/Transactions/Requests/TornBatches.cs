@@ -15,18 +15,21 @@ internal sealed class TornBatches(Shop shop) : Observer
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (message is not StoreBatch { Batch.Prepared: var votes } || to.Node != from.Address.Node || !shop.Plan.IsHot
-            || World.Faults.IsOver || !votes.Any(each => each.After.Count > 0) || !shop.Random.Percent(30))
+            || World.Faults.IsOver || !votes.Any(each => each.After.Count > 0) || !shop.Random.Percent(50))
             return;
         World.Faults.Note(Fault.RoleCrash, from.Name, "crashes while it sends a batch");
         foreach (var node in World.Nodes.Where(node => node != from.Node))
             World.Conditions.Cut(from.Node.Number, node.Number, 1);
-        var incarnation = from.Incarnation;
-        World.Schedule.After(0, () =>
-        {
-            if (from.Incarnation != incarnation)
-                return;
-            from.Crash();
-            from.Supervisor.StartAfter(shop.Random.Between(Schedule.Second, 4 * Schedule.Second));
-        });
+        Stop(from);
+        // A participant in doubt would propose the predecessor's vote to all acceptors.
+        Stop(shop.Bank.Participant(shop.Random.Pick(votes.First(each => each.After.Count > 0).Transaction.Participants)));
     }
+
+    private void Stop(RoleHost role) => World.Schedule.After(0, () =>
+    {
+        if (role.Core is null)
+            return;
+        role.Crash();
+        role.Supervisor.StartAfter(shop.Random.Between(2 * Schedule.Second, 4 * Schedule.Second));
+    });
 }
