@@ -69,6 +69,9 @@ internal abstract class Branch(string name, Transaction transaction, Operation o
     /// <summary>Whether the commit has arrived before that of the predecessor.</summary>
     public bool IsCommitEarly { get; set; }
 
+    /// <inheritdoc cref="Decide.IsAnswered"/>
+    public bool IsAnswered { get; set; }
+
     /// <summary>The last wound that was passed down to it.</summary>
     public (TimeSpan At, long Timestamp)? LastWound { get; set; }
 
@@ -151,7 +154,8 @@ internal abstract class Branch(string name, Transaction transaction, Operation o
     /// <summary>Acknowledges that the decision was carried out.</summary>
     public void SendAcknowledgement(Effects effects)
     {
-        effects.SendWhenDurable(ToldBy ?? AcknowledgementTarget(), new Acknowledged(transaction, Decision!.Value));
+        var acknowledged = new Acknowledged(transaction, Decision!.Value) { IsAnswered = IsAnswered };
+        effects.SendWhenDurable(ToldBy ?? AcknowledgementTarget(), acknowledged);
         ToldBy = null;
     }
 

@@ -3,7 +3,7 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// <summary>What one participant remembers of transactions: its open branches, and recent outcomes. Not thread-safe.</summary>
 internal sealed class BranchTable
 {
-    private readonly SortedDictionary<TransactionId, Branch> _open = [];
+    private readonly SortedList<TransactionId, Branch> _open = [];
     private readonly ForgottenSerials _forgotten = new();
     private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
     private readonly RecentOutcomes<TransactionId, LeftReadOnly> _left;
@@ -14,7 +14,7 @@ internal sealed class BranchTable
         _left = new RecentOutcomes<TransactionId, LeftReadOnly>(maxOutcomes, _forgotten);
     }
 
-    public IReadOnlyCollection<Branch> Open => _open.Values;
+    public IReadOnlyCollection<Branch> Open => field ??= _open.Values.AsReadOnly();
 
     public int OutcomeCount => _ended.Count + _left.Count;
 

@@ -76,6 +76,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>The participants that remember a commit until all have acknowledged it.</summary>
     protected virtual IEnumerable<string> Committers => transaction.Participants;
 
+    /// <summary>Whether the client's answer need not wait for the acknowledgements.</summary>
+    protected virtual bool AnswersEarly => false;
+
     /// <summary>The participant whose vote aborts the transaction.</summary>
     protected string? Objector { private get; set; }
 
@@ -92,7 +95,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     public bool IsCollecting(TimeSpan now) => Decision is null && Operations.Count > 0 && now < Deadline;
 
     /// <summary>Whether the client's answer still waits for the participants, so that its next request sees the outcome there.</summary>
-    public virtual bool DelaysAnswer(TimeSpan now) => Operations.Count > 0 && _unacknowledged.Count > 0 && now < _answerAt;
+    public bool DelaysAnswer(TimeSpan now) => Operations.Count > 0 && _unacknowledged.Count > 0 && now < _answerAt && !AnswersEarly;
 
     /// <summary>Begins the transaction.</summary>
     public virtual void Begin(TimeSpan now, IReadOnlyList<Operation> operations, TimeSpan timeout, Effects effects)
@@ -264,7 +267,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     protected virtual void SendDecision(IEnumerable<string> participants, Effects effects)
     {
         foreach (var participant in participants)
-            effects.SendWhenDurable(At(participant), new Decide(transaction, Decision!.Value));
+            effects.SendWhenDurable(At(participant), new Decide(transaction, Decision!.Value) { IsAnswered = AnswersEarly });
     }
 
     /// <summary>No participant needs the decision any more.</summary>

@@ -93,7 +93,11 @@ internal sealed record Refused(TransactionId Id, long Nonce, SerialNumber Serial
 
 /// <summary>A participant that voted yes has learned the decision. The time is that of its wall clock.</summary>
 [DataContract]
-internal sealed record BranchDecided(TransactionId Id, Decision Decision, TimeSpan At = default) : IEvent;
+internal sealed record BranchDecided(TransactionId Id, Decision Decision, TimeSpan At = default) : IEvent
+{
+    /// <summary>See <see cref="Decide.IsAnswered"/>. It is not stored.</summary>
+    public bool IsAnswered { get; init; }
+}
 
 /// <summary>A participant has carried out the decision.</summary>
 [DataContract]

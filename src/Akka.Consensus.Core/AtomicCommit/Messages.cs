@@ -158,6 +158,9 @@ internal sealed record Decide(Transaction Transaction, Decision Decision) : ITra
 {
     /// <summary>Whether the receiver, a voter, is to store and deliver the decision.</summary>
     public bool IsHandOver { get; init; }
+
+    /// <summary>Whether the client has its answer, so that the participant's row and acknowledgement may wait to share a write.</summary>
+    public bool IsAnswered { get; init; }
 }
 
 /// <summary>
@@ -167,7 +170,11 @@ internal sealed record Decide(Transaction Transaction, Decision Decision) : ITra
 internal sealed record HandedOver(Transaction Transaction, long Configuration) : ITransactionMessage;
 
 /// <summary>A participant has durably carried out the decision.</summary>
-internal sealed record Acknowledged(Transaction Transaction, Decision Decision) : ITransactionMessage;
+internal sealed record Acknowledged(Transaction Transaction, Decision Decision) : ITransactionMessage
+{
+    /// <summary>See <see cref="Decide.IsAnswered"/>. Only the sender's shell sees it.</summary>
+    public bool IsAnswered { get; init; }
+}
 
 /// <summary>Every participant has acknowledged, so the decision need not be remembered.</summary>
 internal sealed record Forget(TransactionId Id) : IMessage;

@@ -451,7 +451,7 @@ internal class ParticipantRole : IRole
             branch.State = BranchState.Done;
         }
 
-        branch.AskedAt = now;
+        (branch.AskedAt, branch.IsAnswered) = (now, decide.IsAnswered);
         if (from.Role == Role.Coordinator)
             branch.ToldBy = from;
         branch.IsCommitEarly = decide.Decision == Decision.Commit && Chains.IsEarly(branch);
@@ -510,7 +510,7 @@ internal class ParticipantRole : IRole
 
     private void StoreDecision(TimeSpan now, Branch branch, Decision decision, Effects effects)
     {
-        var decided = new BranchDecided(branch.Transaction.Id, decision, now + WallClockOffset);
+        var decided = new BranchDecided(branch.Transaction.Id, decision, now + WallClockOffset) { IsAnswered = branch.IsAnswered };
         Store(decided, effects);
         Apply(branch, decided);
         effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision, branch.IsReadOnly, branch.Request));

@@ -73,31 +73,35 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
     /// <summary>The maximum length of a participant's reason, in characters. A longer reason is truncated.</summary>
     public const int MaxReasonLength = 256;
 
-    // Each role asks for the name several times in each message. A copy with another id or nonce finds it outdated.
-    private InstanceName? _name;
+    // Each role asks for these several times in each message.
+    private string? _name;
+    private int _size;
+    private bool _isSound;
+
+    // A copy may differ, so it gets none of the cached values.
+    private Transaction(Transaction other) => (Id, Nonce, Protocol, Coordinator, Participants, Acceptors, Serial) =
+        (other.Id, other.Nonce, other.Protocol, other.Coordinator, other.Participants, other.Acceptors, other.Serial);
 
     /// <summary>An upper bound on the serialized size, in bytes.</summary>
-    public int Size => Acceptors.Aggregate(WireSize.Of(3, Id.Value, Coordinator.Value), (size, a) => size + WireSize.Of(a.Value))
-        + Participants.Aggregate(0, (size, p) => size + WireSize.Of(p));
+    public int Size => _size > 0 ? _size : _size = WireSize.Of(3, Id.Value, Coordinator.Value)
+        + Acceptors.Aggregate(0, (size, a) => size + WireSize.Of(a.Value)) + Participants.Aggregate(0, (size, p) => size + WireSize.Of(p));
 
     /// <summary>The position among the transactions of its coordinator.</summary>
     public SerialNumber SerialNumber => new(Coordinator, Serial);
 
     /// <summary>Whether the description is valid.</summary>
-    public bool IsSound => Id.IsSound && Command.IsInRange(Serial) && Enum.IsDefined(Protocol) && Coordinator.IsSound
-        && Acceptors.Length <= MaxParticipants && Acceptors.All(a => a.IsSound)
+    public bool IsSound => _isSound = _isSound || (Id.IsSound && Command.IsInRange(Serial) && Enum.IsDefined(Protocol)
+        && Coordinator.IsSound && Acceptors.Length <= MaxParticipants && Acceptors.All(a => a.IsSound)
         && Participants.Length is > 0 and <= MaxParticipants
         && Participants.All(p => p.Length > 0 && PlainText.IsValid(p, MaxNameLength)) && Size <= MaxBytes
         && AreDistinct(Participants)
-        && (Protocol == CommitProtocol.PaxosCommit) == (Acceptors.Length > 0) && AreDistinct(Acceptors);
+        && (Protocol == CommitProtocol.PaxosCommit) == (Acceptors.Length > 0) && AreDistinct(Acceptors));
 
     /// <summary>The nodes of which a majority is needed for the decision.</summary>
     public ImmutableArray<NodeId> Deciders => Acceptors.IsEmpty ? [Coordinator] : Acceptors;
 
     /// <summary>The id and the nonce as one text.</summary>
-    public string GetUniqueName() => _name is { } known && known.Nonce == Nonce && known.Id == Id
-        ? known.Text
-        : (_name = new InstanceName(Id, Nonce, $"{Id.Value}#{Nonce}")).Text;
+    public string GetUniqueName() => _name ??= $"{Id.Value}#{Nonce}";
 
     /// <summary>Whether the decision would need nodes that were removed. The asking node runs, even if it was removed.</summary>
     public bool IsOrphaned(Membership membership, NodeId self) => NeedsAny(node => node != self && membership.HasRemoved(node));
@@ -124,8 +128,6 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
 
         return true;
     }
-
-    private sealed record InstanceName(TransactionId Id, long Nonce, string Text);
 }
 
 /// <summary>What a participant is asked to do, as serialized by the application.</summary>

@@ -159,6 +159,7 @@ internal static class TransactionMapping
         Body.Decide => new Decide(FromProto(from.Decide.Transaction), (Decision)from.Decide.Decision)
         {
             IsHandOver = from.Decide.IsHandOver,
+            IsAnswered = from.Decide.IsAnswered,
         },
         Body.HandedOver => new HandedOver(FromProto(from.HandedOver.Transaction), from.HandedOver.Configuration),
         Body.NeedHandOver => new NeedDecision(FromProto(from.NeedHandOver)) { IsUrgent = true },
@@ -303,7 +304,7 @@ internal static class TransactionMapping
     private static Proto.TransactionDecision Write(Decide decide)
     {
         var proto = Write(decide.Transaction, decide.Decision);
-        (proto.AcknowledgesAborts, proto.IsHandOver) = (true, decide.IsHandOver);
+        (proto.AcknowledgesAborts, proto.IsHandOver, proto.IsAnswered) = (true, decide.IsHandOver, decide.IsAnswered);
         return proto;
     }
 

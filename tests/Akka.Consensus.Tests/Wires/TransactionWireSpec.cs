@@ -116,6 +116,7 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         new StoreBatch(9, Batch),
         new BatchStored(9, ["a#1"], ["b#2"]),
         new NeedPredecessor(Paxos),
+        new Decide(Paxos, Decision.Commit) { IsAnswered = true },
         new Frame([new("c", new Acknowledged(Paxos, Decision.Commit)), new("d", new Forget(Id))]),
     ];
 

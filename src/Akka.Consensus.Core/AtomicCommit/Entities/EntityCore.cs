@@ -220,9 +220,9 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     protected virtual ITrial<TState> BeginTrial() => code.BeginTrial(Latest);
 
     /// <summary>Not required of recovered votes, because a later release may give their operations other keys.</summary>
-    protected virtual bool AreFree(IReadOnlyList<string> keys, bool isWrite, Branch? top) =>
-        !keys.SelectMany(key => role.Keys.HoldersOf(key, mayShare: !isWrite)).Except(ChainOf(top).Select(branch => branch.Transaction.Id))
-            .Any(_undecided.ContainsKey);
+    protected virtual bool AreFree(IReadOnlyList<string> keys, bool isWrite, Branch? top) => _undecided.Count == 0
+        || keys.SelectMany(key => role.Keys.HoldersOf(key, mayShare: !isWrite)).Where(_undecided.ContainsKey).Select(role.Find)
+            .All(holder => top is not null && (holder?.Chain?[^1] ?? holder) == top);
 
     /// <summary>The operations that a stacked vote must see, in the order of their commits.</summary>
     protected virtual List<Func<object>> WritesBelow(Branch? top) =>

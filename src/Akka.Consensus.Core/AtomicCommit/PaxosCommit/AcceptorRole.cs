@@ -256,7 +256,7 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     /// Whether the transaction may have ended here and been forgotten. False if votes or promises for it are still known.
     /// </summary>
     private bool MayHaveForgotten(Transaction transaction) =>
-        !_bundles.ContainsKey(VoteValue.NameOf(transaction)) && !_votes.Knows(transaction) && _votes.MayHaveForgotten(transaction);
+        _votes.MayHaveForgotten(transaction) && !_bundles.ContainsKey(VoteValue.NameOf(transaction)) && !_votes.Knows(transaction);
 
     private void SendUnknown(RoleAddress to, Transaction transaction, Effects effects)
     {

@@ -28,10 +28,9 @@ internal class BatchingCoordinator(Transaction transaction, CommitSettings setti
 
     protected override bool LetsReadsPass => _hasLetReadsPass && !state.MayPrecedeRestart(Transaction);
 
-    private bool HasAllVotes => Array.IndexOf(_votes, null) < 0;
+    protected override bool AnswersEarly => Decision == AtomicCommit.Decision.Commit && AreReadsHeld;
 
-    public override bool DelaysAnswer(TimeSpan now) =>
-        base.DelaysAnswer(now) && !(Decision == AtomicCommit.Decision.Commit && AreReadsHeld);
+    private bool HasAllVotes => Array.IndexOf(_votes, null) < 0;
 
     /// <summary>The votes to propose; null while one is missing. A predecessor that has committed is no longer named.</summary>
     public YesVotes? FindVotes(Predicate<Transaction> hasCommitted)

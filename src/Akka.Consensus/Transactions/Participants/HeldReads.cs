@@ -12,6 +12,8 @@ internal sealed class HeldReads(ReadBarrier barrier, Redelivery redelivery)
 {
     private readonly List<(long Ticket, Envelope Envelope)> _held = [];
 
+    public bool IsWaiting => _held.Count > 0;
+
     public static object Unwrap(object message) => message is Admitted admitted ? admitted.Message : message;
 
     /// <summary>A transaction that does not wait for keys would be aborted for those of a commit that its caller has just made.</summary>

@@ -23,6 +23,9 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// <summary>With <c>akka.actor.serialize-messages</c>, the journal confirms copies, which only their types identify.</summary>
     public bool GetsCopies { get; init; }
 
+    /// <summary>Whether a row is being written that a caller may be waiting for.</summary>
+    public bool IsAwaited => _rows.Count > 1 && _rows.Any(row => row is not BranchDecided { IsAnswered: true });
+
     /// <summary>Whether this is the oldest row that is being written, and not one of the application's Persist.</summary>
     public bool Awaits(object row) =>
         _rows.TryPeek(out var oldest) && (GetsCopies ? oldest.GetType() == row.GetType() : ReferenceEquals(oldest, row));

@@ -367,6 +367,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
             : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
         _reads.Release();
+        if (_reads.IsWaiting || _commands.IsWaiting || OwnJournal.IsAwaited)
+            DirectJournal.Hurry(this);
         _commands.AnnounceTurn();
         return isHandled;
     }

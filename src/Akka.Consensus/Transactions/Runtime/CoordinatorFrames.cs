@@ -7,6 +7,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Threads;
 
 namespace Akka.Consensus.Transactions.Runtime;
 
@@ -82,6 +83,7 @@ internal sealed class CoordinatorFrames(CoordinatorRole coordinator, Router rout
 
     private void Flush()
     {
+        using var scope = new InlineScope();
         foreach (var (relay, items) in _unsent)
         {
             foreach (var piece in Pieces.Of(items, item => item.Size!.Value))

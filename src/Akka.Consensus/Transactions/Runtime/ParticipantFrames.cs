@@ -47,7 +47,10 @@ internal sealed class ParticipantFrames
             || _peers.Borrowed.Find(to.Node) is not null || item.Size > Pieces.MaxBytes)
             return false;
         _unsent.Enqueue((to, item));
-        _flusher.Request();
+        if (message is Acknowledged { IsAnswered: true })
+            _flusher.RequestLazily();
+        else
+            _flusher.Request();
         return true;
     }
 
@@ -68,6 +71,7 @@ internal sealed class ParticipantFrames
         List<(RoleAddress To, FrameItem Item)> taken = [];
         while (_unsent.TryDequeue(out var next))
             taken.Add(next);
+        using var scope = new InlineScope();
         foreach (var items in taken.GroupBy(each => each.To, each => each.Item))
         {
             foreach (var piece in Pieces.Of(items, item => item.Size!.Value))

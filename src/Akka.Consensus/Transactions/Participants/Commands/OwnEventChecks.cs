@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Consensus.Objects;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Persistence.Journal;
@@ -8,13 +9,17 @@ namespace Akka.Consensus.Transactions;
 internal sealed class OwnEventChecks<TState>(IEntityActor<TState> actor, EntityCode<TState> code, OperationAdapters adapters,
     ParticipantProblems problems)
 {
+    // Each vote asks for the text.
+    private static readonly ConcurrentDictionary<Type, string> TagsProblems = [];
+
     private readonly HashSet<Type> _replayed = [];
 
     /// <summary>Null unless a query by tag would miss the transactions. One entity's tagged event shows that for its whole class.</summary>
     public string? MissingTags => actor.HasDefaultTags && problems.IsReported(TagsProblem) ? TagsProblem : null;
 
-    private string TagsProblem => $"{actor.GetType()} refuses transactions, because a query by tag would find only its own events. "
-        + "Override EventTags with their tags, or with none if no projection needs the transactions.";
+    private string TagsProblem => TagsProblems.GetOrAdd(actor.GetType(), static type =>
+        $"{type} refuses transactions, because a query by tag would find only its own events. "
+        + "Override EventTags with their tags, or with none if no projection needs the transactions.");
 
     public void CheckCommandEvent(object newEvent)
     {

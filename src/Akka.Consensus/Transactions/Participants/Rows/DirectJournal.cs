@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Clustering.Workarounds;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Threads;
@@ -43,6 +44,9 @@ internal sealed class DirectJournal
         if (journals.GetOrAdd(actor.Journal, _ => Create((ExtendedActorSystem)system, actor)) is { } journal)
             AkkaJournal.Replace(actor, new Front(journal, actor.PersistenceId));
     }
+
+    /// <summary>Something waits behind the actor's write, which may itself be waiting for other rows.</summary>
+    public static void Hurry(Eventsourced actor) => (actor.Journal as Front)?.Hurry();
 
     private static DirectJournal? Create(ExtendedActorSystem system, Eventsourced actor)
     {
@@ -127,11 +131,19 @@ internal sealed class DirectJournal
     private sealed class Front(DirectJournal journal, string persistenceId) : InlineRef(journal._plugin)
     {
         private int _inPlugin;
+        private bool _isLazy;
 
         public string PersistenceId => persistenceId;
 
         /// <summary>Akka matches answers with handlers by their order, so a direct write must not overtake one in the plugin.</summary>
         public bool AwaitsPlugin => Volatile.Read(ref _inPlugin) > 0;
+
+        public void Hurry()
+        {
+            if (_isLazy)
+                journal._flusher.Request();
+            _isLazy = false;
+        }
 
         public void CountInPlugin(int change) => Interlocked.Add(ref _inPlugin, change);
 
@@ -140,7 +152,11 @@ internal sealed class DirectJournal
             var rows = message is WriteMessages write ? journal._statement.RowsOf(write) : null;
             var fits = rows is { Length: <= MaxRows } && BytesOf(rows) <= MaxBytes;
             journal._waiting.Enqueue(new Request(this, message, sender, fits ? rows : null));
-            journal._flusher.Request();
+            _isLazy = fits && Array.TrueForAll(rows!, row => row.Event.Payload is BranchDecided { IsAnswered: true });
+            if (_isLazy)
+                journal._flusher.RequestLazily();
+            else
+                journal._flusher.Request();
         }
     }
 
