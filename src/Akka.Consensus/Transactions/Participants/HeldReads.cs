@@ -8,14 +8,23 @@ using Akka.Consensus.Serialization;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Keeps the messages that wait at an entity's <see cref="ReadBarrier"/>, in their order.</summary>
-internal sealed class HeldReads(ReadBarrier barrier, Redelivery redelivery)
+/// <remarks>
+/// Akka delivers a returned message only at the end of a handler, so a signal does the returning. It returns one message at a time:
+/// after a failure or during a Persist, the next ones would be put before those that Akka still has.
+/// </remarks>
+internal sealed class HeldReads(ReadBarrier barrier, Redelivery redelivery, IActorRef self)
 {
-    private readonly List<(long Ticket, Envelope Envelope)> _held = [];
+    private readonly Queue<(long Ticket, Envelope Envelope)> _held = new();
+    private bool _isAnnounced;
+
+    private bool MayRelease => _held.TryPeek(out var next) && barrier.MayPass(next.Ticket);
 
     public static object Unwrap(object message) => message is Admitted admitted ? admitted.Message : message;
 
+    public static bool IsSignal(object message) => message is ReleaseDue;
+
     /// <summary>A transaction that does not wait for keys would be aborted for those of a commit that its caller has just made.</summary>
-    public bool Takes(object message) => !barrier.IsOpen && !Redelivery.IsOfJournal(message) && message switch
+    public bool Takes(object message) => (!barrier.IsOpen || _held.Count > 0) && !Redelivery.IsOfJournal(message) && message switch
     {
         Packet packet => packet.Message is Prepare { Request: null },
         Admitted admitted => admitted.Owner != this,
@@ -23,24 +32,33 @@ internal sealed class HeldReads(ReadBarrier barrier, Redelivery redelivery)
     };
 
     public void Hold(object message, Effects effects) =>
-        _held.Add((barrier.Enter(Clock.Now, effects), redelivery.WithSender(new Admitted(this, message))));
+        _held.Enqueue((barrier.Enter(Clock.Now, effects), redelivery.WithSender(new Admitted(this, message))));
 
     /// <summary>Call it after each message.</summary>
-    public void Release()
+    public void AnnounceRelease()
     {
-        if (_held.Count == 0 || !barrier.MayPass(_held[0].Ticket))
+        if (_isAnnounced || !MayRelease)
             return;
-        var passing = _held.TakeWhile(each => barrier.MayPass(each.Ticket)).Select(each => each.Envelope).ToList();
-        _held.RemoveRange(0, passing.Count);
-        redelivery.Return(passing);
+        _isAnnounced = true;
+        self.Tell(new ReleaseDue(), ActorRefs.NoSender);
+    }
+
+    /// <summary>Handles the signal.</summary>
+    public void ReleaseNext()
+    {
+        _isAnnounced = MayRelease;
+        if (_isAnnounced)
+            redelivery.Return([_held.Dequeue().Envelope, redelivery.WithSender(new ReleaseDue())]);
     }
 
     /// <summary>Before a stop or a restart. Akka passes the messages on, to the dead letters or to the next instance.</summary>
     public void Abandon()
     {
-        redelivery.Return(_held.ConvertAll(each => new Envelope(Unwrap(each.Envelope.Message), each.Envelope.Sender)));
+        redelivery.Return([.. _held.Select(each => new Envelope(Unwrap(each.Envelope.Message), each.Envelope.Sender))]);
         _held.Clear();
     }
+
+    private sealed record ReleaseDue : INoSerializationVerificationNeeded, Event.IDeadLetterSuppression;
 
     /// <summary>Later votes must not hold the message again.</summary>
     private sealed record Admitted(HeldReads Owner, object Message) : INoSerializationVerificationNeeded;

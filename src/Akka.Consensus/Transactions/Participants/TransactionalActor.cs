@@ -64,7 +64,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters, _ownEvents);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
-        _reads = new HeldReads(_core.Reads, redelivery);
+        _reads = new HeldReads(_core.Reads, redelivery, Self);
         _erasure = new Erasure(this, OwnRecovery, Snapshots, OwnJournal);
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
@@ -362,11 +362,12 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         }
 
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
-        var isHandled = isRead ? Divert(() => _reads.Hold(message, Output))
+        var isHandled = HeldReads.IsSignal(message) ? Divert(_reads.ReleaseNext)
+            : isRead ? Divert(() => _reads.Hold(message, Output))
             : _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
             : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
-        _reads.Release();
+        _reads.AnnounceRelease();
         _commands.AnnounceTurn();
         return isHandled;
     }
