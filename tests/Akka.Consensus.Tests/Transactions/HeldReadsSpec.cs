@@ -26,6 +26,23 @@ public sealed class HeldReadsSpec(TransactionNode node) : IClassFixture<Transact
     }
 
     [Fact]
+    public async Task An_unstashed_message_should_not_wait_behind_a_later_one()
+    {
+        var entity = await StartAsync();
+        entity.Tell("close");
+        entity.Tell("first");
+        var earlier = await VoteAsync(entity, "a");
+        entity.Tell("open");
+        var later = await VoteAsync(entity, "b");
+        entity.Tell("second");
+
+        earlier.Tell(Vote.Yes);
+
+        Assert.Equal(["close", "open", "first", "second"], await SeenAsync(4));
+        later.Tell(Vote.Yes);
+    }
+
+    [Fact]
     public async Task A_restart_should_keep_the_order_of_held_messages()
     {
         var entity = await StartAsync();

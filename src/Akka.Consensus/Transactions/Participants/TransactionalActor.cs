@@ -146,7 +146,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     string? IEntityActor<TState>.MissingTags => _ownEvents.MissingTags;
 
-    bool IEntityActor<TState>.MayHoldReads => !_hasHook && EventTags is not { Count: > 0 };
+    // An unstashed message looks like a new one, so it would wait behind later ones.
+    bool IEntityActor<TState>.MayHoldReads => !_hasHook && EventTags is not { Count: > 0 } && Stash is not { NonEmpty: true };
 
     bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
 
