@@ -64,7 +64,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters, _ownEvents);
         var redelivery = new Redelivery(Context, this);
         _barrier = new HookBarrier(redelivery);
-        _reads = new HeldReads(_core.Reads, redelivery);
+        _reads = new HeldReads(_core.Reads, redelivery, Self);
         _erasure = new Erasure(this, OwnRecovery, Snapshots, OwnJournal);
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
         _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
@@ -146,7 +146,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     string? IEntityActor<TState>.MissingTags => _ownEvents.MissingTags;
 
-    bool IEntityActor<TState>.MayHoldReads => !_hasHook && EventTags is not { Count: > 0 };
+    // An unstashed message looks like a new one, so it would wait behind later ones.
+    bool IEntityActor<TState>.MayHoldReads => !_hasHook && EventTags is not { Count: > 0 } && Stash is not { NonEmpty: true };
 
     bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
 
@@ -362,11 +363,12 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         }
 
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
-        var isHandled = isRead ? Divert(() => _reads.Hold(message, Output))
+        var isHandled = HeldReads.IsSignal(message) ? Divert(_reads.ReleaseNext)
+            : isRead ? Divert(() => _reads.Hold(message, Output))
             : _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
             : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
-        _reads.Release();
+        _reads.AnnounceRelease();
         if (_reads.IsWaiting || _commands.IsWaiting || OwnJournal.IsAwaited)
             DirectJournal.Hurry(this);
         _commands.AnnounceTurn();
