@@ -15,6 +15,7 @@ internal sealed class BatchFacts(RegisterFacts votes) : Observer
     private static readonly Value Yes = VoteValue.Of(Vote.Yes, reason: null);
 
     private readonly Dictionary<string, Transaction> _known = [];
+    private readonly Dictionary<string, string[]> _after = [];
     private readonly HashSet<(NodeId, string)> _begun = [];
     private readonly HashSet<(NodeId, string)> _prepared = [];
     private readonly List<(NodeId Node, YesVotes Votes)> _waiting = [];
@@ -22,6 +23,10 @@ internal sealed class BatchFacts(RegisterFacts votes) : Observer
     /// <summary>Whether an acceptor's disk has all that it reports.</summary>
     public bool Keeps(NodeId node, BatchStored stored) =>
         stored.Begun.All(name => _begun.Contains((node, name))) && stored.Prepared.All(name => _prepared.Contains((node, name)));
+
+    /// <summary>The transactions on which a batch has shown this one's votes to be stacked.</summary>
+    public IEnumerable<Transaction> PredecessorsOf(Transaction transaction) =>
+        _after.GetValueOrDefault(transaction.GetUniqueName(), []).Select(name => _known[name]);
 
     public override void BecameDurable(RoleHost role, IEvent change)
     {
@@ -32,8 +37,10 @@ internal sealed class BatchFacts(RegisterFacts votes) : Observer
             _begun.Add((node, transaction.GetUniqueName()));
         foreach (var each in (change as VoteBatch)?.Prepared ?? [])
         {
-            _known[each.Transaction.GetUniqueName()] = each.Transaction;
-            _prepared.Add((node, each.Transaction.GetUniqueName()));
+            var name = each.Transaction.GetUniqueName();
+            _known[name] = each.Transaction;
+            _after[name] = [.. _after.GetValueOrDefault(name, []).Union(each.After.Select(predecessor => predecessor.Name))];
+            _prepared.Add((node, name));
             _waiting.Add((node, each));
         }
 

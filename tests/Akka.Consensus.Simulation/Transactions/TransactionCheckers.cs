@@ -167,8 +167,13 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
         if (transaction.Protocol != CommitProtocol.PaxosCommit)
             return fact.Coordinated.TryGetValue(name, out var coordinated) ? coordinated == decision
                 : fact.First?.Decision == decision || (decision == Decision.Abort && Bank.IsIdReused(transaction));
-        return fact.First?.Decision == decision || IsChosen(transaction, decision);
+        return IsFinal(transaction, decision);
     }
+
+    /// <summary>A vote that is stacked on an aborted transaction never counts, so its own transaction is aborted too.</summary>
+    private bool IsFinal(Transaction transaction, Decision decision) =>
+        Facts.Of(transaction).First?.Decision == decision || IsChosen(transaction, decision)
+        || (decision == Decision.Abort && Bank.Batches.PredecessorsOf(transaction).Any(predecessor => IsFinal(predecessor, decision)));
 
     private bool IsChosen(Transaction transaction, Decision decision)
     {

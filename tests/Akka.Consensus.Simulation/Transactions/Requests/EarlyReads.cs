@@ -5,13 +5,13 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
-/// <summary>T10: a message that reaches an entity right after a coordinator's prompt answer sees the commit.</summary>
+/// <summary>T10: a message that reaches an entity right after a coordinator's early answer sees the commit.</summary>
 internal sealed class EarlyReads(Shop shop) : Observer
 {
     public const string Oracle = "T10";
 
     private readonly Dictionary<(string Client, long Number), Transaction> _runs = [];
-    private readonly Dictionary<TransactionId, long> _decidedAt = [];
+    private readonly HashSet<TransactionId> _early = [];
     private readonly List<Read> _reads = [];
     private readonly HashSet<(RoleHost, TransactionId)> _overdue = [];
 
@@ -28,12 +28,10 @@ internal sealed class EarlyReads(Shop shop) : Observer
     {
         if (message is Run { Request: not null } run)
             _runs[(run.Client.Value, run.Number)] = run.Transaction;
-        else if (message is Decide decide && from.Address.Role == Role.Coordinator)
-            _decidedAt.TryAdd(decide.Transaction.Id, World.Schedule.Now);
-        // A later answer has given up on a participant. One without the votes' details has not waited for any.
+        else if (message is Decide { IsAnswered: true } decide)
+            _early.Add(decide.Transaction.Id);
         if (message is not Outcome { Decision: Decision.Commit } commit || !_runs.Remove((to.Name, commit.Number), out var answered)
-            || answered.Protocol != CommitProtocol.PaxosCommit || answered.Coordinator != from.Address.Node
-            || commit.Details.Count < answered.Participants.Length || _decidedAt.GetValueOrDefault(answered.Id) != World.Schedule.Now)
+            || !_early.Contains(answered.Id))
             return;
         foreach (var host in answered.Participants.Select(shop.Bank.Participant))
         {

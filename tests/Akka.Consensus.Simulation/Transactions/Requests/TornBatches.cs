@@ -14,6 +14,13 @@ internal sealed class TornBatches(Shop shop) : Observer
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
+        // Otherwise the leader would rarely wait for the one acceptor that has the stacked votes.
+        if (message is NeedPredecessor && !World.Faults.IsOver && shop.Random.Percent(50))
+        {
+            foreach (var other in shop.Bank.Plan.NodeIds.Where(node => node != from.Address.Node && node != to.Node).Take(1))
+                World.Conditions.Cut(shop.Bank.Acceptor(other).Node.Number, shop.Bank.Group.Role(to).Node.Number, Schedule.Second);
+        }
+
         if (message is not StoreBatch { Batch.Prepared: var votes } || to.Node != from.Address.Node || !shop.Plan.IsHot
             || World.Faults.IsOver || !votes.Any(each => each.After.Count > 0) || !shop.Random.Percent(50))
             return;
