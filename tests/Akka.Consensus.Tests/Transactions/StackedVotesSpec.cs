@@ -40,6 +40,23 @@ public sealed class StackedVotesSpec(TransactionNode node) : IClassFixture<Trans
     }
 
     [Fact]
+    public async Task A_change_of_another_key_should_not_be_tested_with_a_stacked_vote_alone()
+    {
+        var id = (await OpenAsync()).Path.Name;
+        var rules = new Rules<ulong>(0, (state, move) => checked((ulong)((long)state + move.Amount)), state => (long)state);
+        var (entity, gate) = (node.System.ActorOf(rules.PropsOf(id)), node.System.ActorOf(Props.Create(() => new Gate(id))));
+        var deposit = node.Begin(new(), (entity, new Move("ada", 10)), (gate, "")).ExecuteAsync(Patience);
+        await UntilAsync(() => node.CountEvents(id) == 1);
+        var stacked = WithdrawAsync(entity, 10);
+        await UntilAsync(() => node.CountEvents(id) == 2);
+
+        Assert.Equal("done", await entity.Ask<string>(new Move("bob", 1), Patience));
+
+        gate.Tell(Vote.Yes);
+        Assert.All(await Task.WhenAll(deposit, stacked), outcome => Assert.IsType<Committed>(outcome));
+    }
+
+    [Fact]
     public async Task Whatever_follows_an_answer_should_see_its_commit()
     {
         var bank = await OpenAsync();

@@ -375,7 +375,12 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
             return null;
         var subsets = writes.Count > MaxCombined
             ? [writes]
-            : Enumerable.Range(1, (1 << writes.Count) - 1).Select(bits => writes.Where((_, i) => (bits & (1 << i)) != 0));
+            : Enumerable.Range(1, (1 << writes.Count) - 1).Select(bits => writes.Where((_, i) => (bits & (1 << i)) != 0))
+                .Where(MayCommitAlone);
         return trial.FindFailure([.. subsets.SelectMany(others => new[] { others.Append(operation), others.Prepend(operation) })]);
     }
+
+    /// <summary>A stacked write commits only with those below it.</summary>
+    private bool MayCommitAlone(IEnumerable<Func<object>> writes) => _undecided.Keys.All(id =>
+        role.Find(id) is not { Chain: not null } vote || !WritesBelow(vote).SkipWhile(writes.Contains).Any(writes.Contains));
 }
