@@ -161,7 +161,8 @@ internal abstract class Branch(string name, Transaction transaction, Operation o
     }
 
     /// <summary>Answers another participant in doubt when this one is in doubt too.</summary>
-    public virtual void Answer(RoleAddress peer, Effects effects) => effects.Send(peer, new Waiting(transaction.Id));
+    public virtual void Answer(RoleAddress peer, Effects effects) =>
+        effects.Send(peer, new Waiting(transaction.Id, HasVotesAbove: Chain is [.., var top] && top != this));
 
     /// <summary>Records the decision.</summary>
     public virtual void Learn(Decision decision)

@@ -23,6 +23,7 @@ internal sealed class ManualResolution(NodeId self, CommitSettings settings, Coo
             Open(inDoubt);
         var (known, knowledge) = message switch
         {
+            Waiting { HasVotesAbove: true } waiting => (_cases.GetValueOrDefault(waiting.Id), Knowledge.PreCommitted),
             Waiting waiting => (_cases.GetValueOrDefault(waiting.Id), Knowledge.InDoubt),
             Decide decide => (Find(decide), decide.Decision == Decision.Commit ? Knowledge.Committed : Knowledge.Aborted),
             ThreePhase.StateReport report => (Find(report), report.IsPreCommitted ? Knowledge.PreCommitted : Knowledge.InDoubt),

@@ -73,7 +73,8 @@ internal sealed record TransactionReport(long Number, SerialNumber Serial, Decis
     {
         (Knowledge.NoResponse, _) => $"{p.Name} does not respond, and may know the decision. Start it if you can.",
         (Knowledge.NoRecord, Resolution.Commit) => $"{p.Name} has no record of the transaction: it has only read, or aborted long ago.",
-        (Knowledge.PreCommitted, Resolution.Abort) => $"{p.Name} is pre-committed, so the transaction may have been committed.",
+        (Knowledge.PreCommitted, Resolution.Abort) =>
+            $"{p.Name} is pre-committed, or has stacked later votes on this one, so the transaction may have been committed.",
         _ => null,
     }).FirstOrDefault(risk => risk is not null);
 }

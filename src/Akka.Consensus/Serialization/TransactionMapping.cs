@@ -81,7 +81,12 @@ internal static class TransactionMapping
             NeedDecision need => new Proto.TransactionMessage { NeedDecision = ToProto(need.Transaction) },
             Unknown unknown => new Proto.TransactionMessage { Unknown = ToProto(unknown.Transaction) },
             NeverBegun never => new Proto.TransactionMessage { NeverBegun = ToProto(never.Transaction) },
-            Waiting waiting => new Proto.TransactionMessage { Waiting = waiting.Id.Value, LetsReadsPass = waiting.LetsReadsPass },
+            Waiting waiting => new Proto.TransactionMessage
+            {
+                Waiting = waiting.Id.Value,
+                LetsReadsPass = waiting.LetsReadsPass,
+                HasVotesAbove = waiting.HasVotesAbove,
+            },
             ProposeVote vote => new Proto.TransactionMessage { ProposeVote = Write(vote.Transaction, vote.Vote, vote.Reason, vote.Detail) },
             Collected collected => new Proto.TransactionMessage { Collected = Write(collected) },
             ForgetVotes forget => new Proto.TransactionMessage { ForgetVotes = Write(forget) },
@@ -167,7 +172,7 @@ internal static class TransactionMapping
         Body.NeedDecision => new NeedDecision(FromProto(from.NeedDecision)),
         Body.Unknown => new Unknown(FromProto(from.Unknown)),
         Body.NeverBegun => new NeverBegun(FromProto(from.NeverBegun)),
-        Body.Waiting => new Waiting(new TransactionId(from.Waiting), from.LetsReadsPass),
+        Body.Waiting => new Waiting(new TransactionId(from.Waiting), from.LetsReadsPass, from.HasVotesAbove),
         Body.ProposeVote =>
             new ProposeVote(FromProto(from.ProposeVote.Transaction), (Vote)from.ProposeVote.Vote, ReasonOf(from.ProposeVote),
                 RequestMapping.FromProto(from.ProposeVote.Detail)),

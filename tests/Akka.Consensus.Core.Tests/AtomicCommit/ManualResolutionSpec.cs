@@ -62,6 +62,21 @@ public sealed class ManualResolutionSpec
     }
 
     [Fact]
+    public void An_abort_should_need_force_if_it_takes_a_stacked_vote_with_it()
+    {
+        var (entity, effects) = (new ParticipantRole("b", Settings, isOneJournal: true), new Effects());
+        var stacked = Transfer with { Id = new("stacked"), Participants = ["b", "c"], Serial = 2 };
+        entity.Recover(new Prepared(Transfer, Operation.None, IsReadOnly: false, new(1, 0, 1, IsRepeatable: true)));
+        entity.Recover(new Prepared(stacked, Operation.None, IsReadOnly: false, new(2, 0, 2, IsRepeatable: true)) { After = Transfer.Id });
+
+        entity.Receive(TimeSpan.Zero, new RoleAddress(Role.Coordinator, Self.Value), new NeedDecision(Transfer), effects);
+        Say("b", Assert.Single(effects.Items).Message!);
+
+        Assert.IsType<RequestRefused>(Ask(Resolution.Abort));
+        Assert.Equal(Decision.Commit, Assert.IsType<TransactionReport>(Ask(Resolution.Commit)).Decision);
+    }
+
+    [Fact]
     public void Nothing_should_be_decided_without_the_secret_or_while_the_coordinator_is_a_member()
     {
         Assert.IsType<Forbidden>(Ask(Resolution.Abort, isForced: true, new ClientSecret(3, 4)));

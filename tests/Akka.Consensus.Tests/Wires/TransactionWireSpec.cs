@@ -113,6 +113,7 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         new Voted(Paxos, Vote.Yes, null, Detail) { After = Paxos with { Serial = 6 }, HoldsReads = true },
         new Wound(Paxos, Timestamp: 3),
         new Waiting(Id, LetsReadsPass: true),
+        new Waiting(Id, HasVotesAbove: true),
         new StoreBatch(9, Batch),
         new BatchStored(9, ["a#1"], ["b#2"]),
         new NeedPredecessor(Paxos),
