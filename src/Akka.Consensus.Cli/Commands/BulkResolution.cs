@@ -28,11 +28,13 @@ internal sealed class BulkResolution(ActorSystem system, Resolution action, bool
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallel, CancellationToken = stop };
         var listed = await ListAsync(stop);
 
-        // A process lists only its oldest transactions, so each round can reveal more.
+        // A process lists only its oldest transactions, so each round can reveal more. And a stacked vote is refused until its
+        // predecessor is decided.
         do
         {
             _decidedInRound.Clear();
-            await Parallel.ForEachAsync(UndecidedIn(listed).Except(_reports.Keys).Except(_refusals.Keys), options, ResolveAsync);
+            _refusals.Clear();
+            await Parallel.ForEachAsync(UndecidedIn(listed).Except(_reports.Keys), options, ResolveAsync);
             listed = await ListAsync(stop);
         }
         while (!_decidedInRound.IsEmpty);

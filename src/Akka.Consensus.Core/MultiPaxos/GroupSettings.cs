@@ -1,5 +1,3 @@
-using Akka.Consensus.Core.Members;
-
 namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>The limits and timeouts of one group. Every node of a group uses the same values.</summary>

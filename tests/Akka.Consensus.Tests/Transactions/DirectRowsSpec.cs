@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.TestKit.Nodes;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Consensus.Transactions;
 using Akka.Persistence.Journal;

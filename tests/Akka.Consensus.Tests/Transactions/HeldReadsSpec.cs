@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Transactions;
@@ -58,18 +59,55 @@ public sealed class HeldReadsSpec(TransactionNode node) : IClassFixture<Transact
         later.Tell(Vote.Yes);
     }
 
+    [Fact]
+    public async Task A_message_after_an_answer_should_see_the_commit()
+    {
+        var region = await StartAsync();
+        for (var i = 0; i < 20; i++)
+        {
+            var (id, transaction) = ($"{_id}-{i}", node.Begin(new()));
+            transaction.EnlistEntity(region, id, "a");
+            Assert.IsType<Committed>(await transaction.ExecuteAsync(Patience));
+            if (int.IsOddInteger(i))
+            {
+                (transaction = node.Begin(new())).EnlistEntity(region, id, "a");
+                Assert.IsType<Committed>(await transaction.CommitAsync(Patience));
+            }
+
+            Assert.Equal(1 + (i % 2), await region.Ask<long>(new ShardingEnvelope(id, new GetBalance("")), Patience));
+        }
+    }
+
+    [Fact]
+    public async Task An_actor_that_does_not_move_should_lose_no_message_to_a_PoisonPill()
+    {
+        await StartAsync();
+        var actor = node.System.ActorOf(Props.Create(() => new Listener(_id, _seen, null)));
+        var gate = node.System.ActorOf(Props.Create(() => new Gate(_id)));
+        _ = node.Begin(new(), (actor, "a"), (gate, "")).ExecuteAsync(TimeSpan.FromSeconds(5));
+        await UntilAsync(() => node.CountEvents(_id) > 0);
+
+        actor.Tell("first");
+        await actor.GracefulStop(Patience);
+
+        Assert.Equal(["first"], _seen);
+    }
+
     private async Task<IActorRef> StartAsync(string? withDecision = null)
     {
         var peers = Consensus.Get(node.System).Peers;
         await UntilAsync(() => peers.Formats.AllSupport(Versions.Sixth) && peers.Identity.Membership.Level >= Versions.Sixth);
-        return node.System.ActorOf(Props.Create(() => new Listener(_id, _seen, withDecision)));
+        return await ClusterSharding.Get(node.System).StartAsync(_id, id => Props.Create(() => new Listener(id, _seen, withDecision)),
+            ClusterShardingSettings.Create(node.System), HashCodeMessageExtractor.Create(1, message => message is string ? _id : null));
     }
 
     /// <returns>The other participant, which keeps the transaction undecided.</returns>
     private async Task<IActorRef> VoteAsync(IActorRef entity, string key)
     {
         var (gate, rows) = (node.System.ActorOf(Props.Create(() => new Gate(_id + key))), node.CountEvents(_id));
-        _ = node.Begin(new(), (entity, key), (gate, "")).ExecuteAsync(Patience);
+        var transaction = node.Begin(new(), (gate, ""));
+        transaction.EnlistEntity(entity, _id, key);
+        _ = transaction.ExecuteAsync(Patience);
         await UntilAsync(() => node.CountEvents(_id) > rows);
         return gate;
     }
@@ -105,6 +143,12 @@ public sealed class HeldReadsSpec(TransactionNode node) : IClassFixture<Transact
 
         protected override void OnMessage(object message)
         {
+            if (message is GetBalance)
+            {
+                Sender.Tell(State);
+                return;
+            }
+
             if (_isClosed && message is not "open")
             {
                 Stash.Stash();

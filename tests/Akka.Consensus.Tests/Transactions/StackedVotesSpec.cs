@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Votes on top of undecided ones, and answers before the commit is stored, as callers see them.</summary>
+/// <summary>Votes on top of undecided ones, as callers see them.</summary>
 public sealed class StackedVotesSpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
     [Theory]
@@ -54,21 +54,6 @@ public sealed class StackedVotesSpec(TransactionNode node) : IClassFixture<Trans
 
         gate.Tell(Vote.Yes);
         Assert.All(await Task.WhenAll(deposit, stacked), outcome => Assert.IsType<Committed>(outcome));
-    }
-
-    [Fact]
-    public async Task Whatever_follows_an_answer_should_see_its_commit()
-    {
-        var bank = await OpenAsync();
-        for (var balance = 100; balance > 0; balance -= 4)
-        {
-            Assert.IsType<Committed>(await WithdrawAsync(bank, 2));
-            Assert.Equal(balance - 2, await BalanceAsync(bank));
-            Assert.IsType<Committed>(await WithdrawAsync(bank, 1));
-            Assert.Equal("paid in", await bank.Ask<string>(new PayIn("ada", 1), Patience));
-            Assert.IsType<Committed>(await WithdrawAsync(bank, 1));
-            Assert.IsType<Committed>(await node.CommitAsync((bank, new Move("ada", -1))));
-        }
     }
 
     private static Task<long> BalanceAsync(IActorRef bank) => bank.Ask<long>(new GetBalance("ada"), Patience);

@@ -2,7 +2,6 @@ using System.IO.Compression;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Replication;

@@ -71,7 +71,11 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     {
         // It is not stored whether a vote has promised to hold reads.
         foreach (var branch in role.Branches.Where(b => b is { IsInDoubt: true, Request: not null, Transaction.Acceptors.IsEmpty: false }))
-            Reads.Recover(branch);
+        {
+            if (code.MayHoldReads)
+                Reads.Recover(branch);
+        }
+
         role.Start(now, _steps);
         Drain(now, effects);
     }

@@ -23,6 +23,9 @@ internal sealed class HeldReads(ReadBarrier barrier, Redelivery redelivery, IAct
 
     public static object Unwrap(object message) => message is Admitted admitted ? admitted.Message : message;
 
+    public static bool IsOfApplication(object message) =>
+        message is not (Packet or ParticipantTimers.Due or Persistence.ISnapshotResponse) && !Redelivery.IsOfJournal(message);
+
     public static bool IsSignal(object message) => message is ReleaseDue;
 
     /// <summary>A transaction that does not wait for keys would be aborted for those of a commit that its caller has just made.</summary>

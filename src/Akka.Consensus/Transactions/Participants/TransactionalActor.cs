@@ -50,6 +50,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private ParticipantRefusal? _refusal;
     private bool _hasDefaultSupport;
     private string? _missedEvent;
+    private TimeSpan _quietAt = TimeSpan.MinValue;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="initial">The state before the first operation.</param>
@@ -146,8 +147,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     string? IEntityActor<TState>.MissingTags => _ownEvents.MissingTags;
 
-    // An unstashed message looks like a new one, so it would wait behind later ones.
-    bool IEntityActor<TState>.MayHoldReads => !_hasHook && EventTags is not { Count: > 0 } && Stash is not { NonEmpty: true };
+    // A PoisonPill would overtake the held messages. So only an actor that Akka moves holds any, because a move may lose messages anyway,
+    // and only while it gets none. An unstashed message looks like a new one, so it would wait behind later ones.
+    bool IEntityActor<TState>.MayHoldReads => Role.StableName is not null && Clock.Now >= _quietAt && !_hasHook
+        && EventTags is not { Count: > 0 } && Stash is not { NonEmpty: true };
 
     bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
 
@@ -353,6 +356,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (!IsRecovering && HeldReads.IsOfApplication(message))
+            _quietAt = Clock.Now + Wiring.Settings.Commit.MaxAnswerDelay;
         var isRead = _reads.Takes(message) && !CommandQueue<TState>.IsSignal(message);
         message = CommandQueue<TState>.Unwrap(HeldReads.Unwrap(message));
         if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr

@@ -40,7 +40,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     private readonly Peers _peers;
     private readonly QueryRateLimit _limit = new();
     private TransactionList? _list;
-    private IReadOnlyList<string> _problems = [];
+    private List<string> _problems = [];
     private readonly Tunnels _tunnels = new(Context, MaxTunnels, (packet, _) => packet.Message is TransactionList);
 
     public TransactionsActor(ActiveTransactions active, Peers peers, ConsensusSettings settings)
