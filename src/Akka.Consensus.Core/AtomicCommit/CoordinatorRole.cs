@@ -152,7 +152,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
                 OnTakeSerial(take, effects);
                 break;
             case PaxosCommit.BatchDue:
-                _batches.Send(now, HasCommitted, effects);
+                if (!_batches.AwaitsMore(now, _active.Values, effects))
+                    _batches.Send(now, HasCommitted, effects);
                 break;
             case PaxosCommit.BatchStored stored when from.Role == Role.CommitAcceptor:
                 OnBatchStored(now, from.Node, stored, effects);

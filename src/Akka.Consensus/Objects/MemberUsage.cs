@@ -58,8 +58,21 @@ internal sealed class MemberUsage
     /// <summary>Whether it may write back data for which it has no member.</summary>
     public bool MayKeepUnknownFields { get; }
 
-    private IEnumerable<ushort> UsedHashes =>
-        _uses.Where(use => use.Value > 0 && use.Key.Name.Length > 0).Select(use => HashOf(use.Key)).Distinct();
+    // Each operation of each transaction needs these twice.
+    private List<ushort> UsedHashes
+    {
+        get
+        {
+            var hashes = new List<ushort>(_uses.Count);
+            foreach (var (path, count) in _uses)
+            {
+                if (count > 0 && path.Name.Length > 0 && HashOf(path) is var hash && hashes.BinarySearch(hash) is < 0 and var place)
+                    hashes.Insert(~place, hash);
+            }
+
+            return hashes;
+        }
+    }
 
     /// <summary>Names a member that has fewer values in a copy; null if there is none.</summary>
     public string? FindDroppedIn(MemberUsage copy) => _uses.Where(use => use.Value > copy._uses.GetValueOrDefault(use.Key))
@@ -68,17 +81,23 @@ internal sealed class MemberUsage
     /// <summary>The value of <see cref="Operation.Members"/>. It is stored, so it must be the same in all releases.</summary>
     public Value? ToHashes(int maxBytes = Operation.MaxMemberBytes)
     {
-        var bytes = UsedHashes.Order().SelectMany(hash => new[] { (byte)hash, (byte)(hash >> 8) }).Take(maxBytes).ToArray();
+        var hashes = UsedHashes;
+        var bytes = new byte[Math.Min(hashes.Count * sizeof(ushort), maxBytes)];
+        for (var i = 0; i < bytes.Length; i++)
+            bytes[i] = (byte)(hashes[i / 2] >> (8 * (i % 2)));
         return bytes.Length == 0 ? null : Value.Wrap(bytes);
     }
 
     /// <summary>Whether a member that the sender has used is missing here. If as many are in use, it was only renamed.</summary>
     public bool Lacks(Value hashes)
     {
+        var used = UsedHashes.Count;
+        if (used >= hashes.Length / sizeof(ushort))
+            return false;
         var sent = Enumerable.Range(0, hashes.Length / sizeof(ushort))
             .Select(i => BinaryPrimitives.ReadUInt16LittleEndian(hashes.Bytes.Span[(i * sizeof(ushort))..]))
             .Except(_retired.Except(_uses.Keys).Select(HashOf)).ToList();
-        return UsedHashes.Count() < sent.Count && sent.Except(_uses.Keys.Select(HashOf)).Any();
+        return used < sent.Count && sent.Except(_uses.Keys.Select(HashOf)).Any();
     }
 
     private static ushort HashOf((string Parent, string Name) path)

@@ -10,6 +10,10 @@ internal sealed class VoteBatcher(NodeId self, CommitSettings settings)
 {
     // The ends have the rest of a frame.
     private const int MaxBytes = Pieces.MaxBytes / 2;
+    private const int MinLoad = 8;
+    private const int FullBatch = 24;
+
+    private static readonly TimeSpan GatheringTime = TimeSpan.FromMilliseconds(10);
 
     private readonly HashSet<BatchingCoordinator> _waiting = [];
     private readonly SortedDictionary<RoleAddress, Draft> _drafts = new(Comparer<RoleAddress>.Create((a, b) => a.Node.CompareTo(b.Node)));
@@ -18,10 +22,13 @@ internal sealed class VoteBatcher(NodeId self, CommitSettings settings)
     private (int Needed, TimeSpan Until, bool IsToAll) _underWay;
     private long _number;
     private bool _isDue;
+    private TimeSpan? _gatheringUntil;
 
     private sealed record Draft(List<Transaction> Begun, List<YesVotes> Prepared, List<VotesEnded> Ended);
 
     public bool IsIdle => _waiting.Count == 0 && _drafts.Count == 0;
+
+    private bool IsUnderWay => _responders.Count < _underWay.Needed;
 
     public void Add(BatchingCoordinator leader, Effects effects)
     {
@@ -52,12 +59,32 @@ internal sealed class VoteBatcher(NodeId self, CommitSettings settings)
         Flush([.. _drafts.Keys], effects);
     }
 
+    /// <summary>
+    /// Under load, a batch briefly waits for most of the other attempts. They then share their frames and rows too, which saves more time
+    /// than the wait takes. Attempts that have been blocked for a while do not count.
+    /// </summary>
+    public bool AwaitsMore(TimeSpan now, IEnumerable<AtomicCommit.Coordinator> active, Effects effects)
+    {
+        _isDue = false;
+        if (_waiting.Count is 0 or >= FullBatch || IsUnderWay || now >= _gatheringUntil)
+            return false;
+        var since = now - (2 * settings.StallTime);
+        var running = active.Count(each => each is BatchingCoordinator { IsAtBallotZero: true } && each.BegunAt > since);
+        if (running < MinLoad || 5 * _waiting.Count >= 4 * running)
+            return false;
+        if (_gatheringUntil is null)
+            effects.Remind(GatheringTime, new BatchDue());
+        _gatheringUntil ??= now + GatheringTime;
+        return true;
+    }
+
     /// <summary>Sends the next batch, unless one is under way. Stacked votes wait until their predecessors can be in it too.</summary>
     public void Send(TimeSpan now, Predicate<Transaction> hasCommitted, Effects effects)
     {
         _isDue = false;
-        if (_responders.Count < _underWay.Needed)
+        if (IsUnderWay)
             return;
+        _gatheringUntil = null;
         _waiting.RemoveWhere(leader => !leader.IsAtBallotZero);
         var (proposed, bytes) = (new HashSet<string>(), 0);
         (Transaction Transaction, AcceptorSet Reserves)? first = null;
@@ -89,7 +116,7 @@ internal sealed class VoteBatcher(NodeId self, CommitSettings settings)
 
     private void Schedule(Effects effects)
     {
-        if (_isDue || _waiting.Count == 0 || _responders.Count < _underWay.Needed)
+        if (_isDue || _waiting.Count == 0 || IsUnderWay)
             return;
         _isDue = true;
         effects.Send(new RoleAddress(Role.Coordinator, self.Value), new BatchDue());

@@ -490,7 +490,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _timers.CancelAll();
         _lease?.Stop();
         Traces.EndAll();
-        Wiring.Active.Forget(Wiring.Name);
+        Wiring.Leave();
     }
 
     /// <summary>Each message starts a failed entity again, so Akka's log entry is limited in rate too.</summary>

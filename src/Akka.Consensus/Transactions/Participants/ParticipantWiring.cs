@@ -14,6 +14,7 @@ internal sealed class ParticipantWiring
     private readonly Consensus _consensus;
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _self;
+    private bool _isListed;
 
     public ParticipantWiring(IActorContext context)
     {
@@ -60,6 +61,8 @@ internal sealed class ParticipantWiring
     /// <summary>Sends a message from the participant. If it cannot be sent it is lost, and a retry follows.</summary>
     public void Send(string name, RoleAddress to, IMessage message)
     {
+        if (message is Voted { HoldsReads: true } && !_isListed)
+            (_consensus.Peers.Participants.Running[name], _isListed) = (_self, true);
         if (_consensus.Peers.Frames.TryAdd(name, to, message))
             return;
         var hasRelay = !_consensus.Transactions.IsNobody();
@@ -68,6 +71,14 @@ internal sealed class ParticipantWiring
             _consensus.Peers.Participants.Send(to.Name, packet, _self);
         else
             _consensus.Peers.Find(to)?.Tell(packet, _self);
+    }
+
+    /// <summary>The participant stops or restarts.</summary>
+    public void Leave()
+    {
+        Active.Forget(Name);
+        if (_isListed)
+            _consensus.Peers.Participants.Running.TryRemove(new(StableName ?? Name, _self));
     }
 
     /// <summary>Deserializes an operation into the application's type.</summary>

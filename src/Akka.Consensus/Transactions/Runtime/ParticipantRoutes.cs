@@ -22,6 +22,9 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     private readonly ConcurrentDictionary<string, (NodeAddress Process, TimeSpan Until)> _hosts = new();
     private readonly ConcurrentDictionary<string, (IActorRef Actor, TimeSpan Until)> _inquirers = new();
 
+    /// <summary>The entities of this process that hold reads. A commit goes to them directly, which saves two mailboxes.</summary>
+    public ConcurrentDictionary<string, IActorRef> Running { get; } = new();
+
     /// <summary>Records the process from which an entity or a singleton has sent a message.</summary>
     public void NoteHost(NodeAddress process, string participant)
     {
@@ -66,7 +69,7 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     public void Relay(Packet packet, IActorRef sender)
     {
         if (packet.RelayTo is { } name && MovableParticipants.IsName(name))
-            _ = MovableParticipants.TryDeliver(system, name, packet with { RelayTo = null }, sender);
+            _ = TryDeliver(name, packet with { RelayTo = null }, sender);
         else if (ActorPath.TryParse(packet.RelayTo, out var path) && IsLocal(path))
             Resolve(path).Tell(packet with { RelayTo = null }, sender);
     }
@@ -83,11 +86,19 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     {
         if (packet.Message is Decide or Unknown && _inquirers.TryGetValue(participant, out var inquirer) && Clock.Now < inquirer.Until)
             inquirer.Actor.Tell(packet, sender);
-        if (!system.Settings.HasCluster || MovableParticipants.TryDeliver(system, participant, packet, sender))
+        if (!system.Settings.HasCluster || TryDeliver(participant, packet, sender))
             return;
         var isKnown = _hosts.TryGetValue(MovableParticipants.RouteOf(participant), out var host) && Clock.Now < host.Until;
         foreach (var relay in RelaysAt(isKnown ? [host.Process] : members()))
             relay.Tell(packet with { RelayTo = participant }, sender);
+    }
+
+    private bool TryDeliver(string name, Packet packet, IActorRef sender)
+    {
+        if (packet.Message is not Decide { IsAnswered: true } || !Running.TryGetValue(name, out var entity))
+            return MovableParticipants.TryDeliver(system, name, packet, sender);
+        entity.Tell(packet, sender);
+        return true;
     }
 
     private IActorRef RelayAt(NodeAddress process) => Resolve(new RootActorPath(process) / "system" / TransactionsActor.Name);
