@@ -112,7 +112,8 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
                 Facts.Of(acknowledged.Transaction).Left.Contains(from.Address.Name)
                 || (Facts.Of(acknowledged.Transaction).Decided.TryGetValue(from.Address.Name, out var known) && known == Decision.Commit),
             Forget forget when from.Address.Role == Role.Coordinator => KeepsEnd(from, forget.Id),
-            Collected collected => collected.Votes.All(v => Bank.Votes.HasVoted(from.Address.Name, v.Instance, Ballot.Zero)),
+            Collected collected => collected.Votes.Count > 0
+                && collected.Votes.All(v => Bank.Votes.HasVoted(from.Address.Name, v.Instance, Ballot.Zero)),
             Unknown { Transaction: { Protocol: CommitProtocol.TwoPhase } unknown }
                 when from.Address == new RoleAddress(Role.Coordinator, unknown.Coordinator.Value) => KeepsForgotten(from, unknown),
             _ => true,

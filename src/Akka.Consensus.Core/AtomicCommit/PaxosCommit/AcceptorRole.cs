@@ -204,7 +204,7 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             if (Ended(name) is null && !MayHaveForgotten(transaction) && Array.TrueForAll(instances, IsOpen))
                 return true;
             OnPrepare(now, from, new PrepareVotes(transaction, new SinglePaxos.Prepare(Ballot.Zero, instances)), effects);
-            if (Ended(name) is null && State.AcceptedIn(instances[0]) is not null)
+            if (Ended(name) is null && State.AcceptedIn(instances[0])?.Ballot == Ballot.Zero)
                 Report(transaction, effects);
             return false;
         }

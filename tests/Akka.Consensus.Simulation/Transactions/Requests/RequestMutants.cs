@@ -56,7 +56,7 @@ internal static class RequestMutants
     ];
 
     private static Mutant New(string bug, string oracle, RequestCores cores) =>
-        new(bug, request => new RequestsRun(request, cores).Run(request.Seed), Seeds: 500, oracle);
+        new(bug, request => new RequestsRun(request, cores).Run(request.Seed), Seeds: 2000, oracle);
 
     private static Mutant New(string bug, string oracle, Func<string, CommitSettings, bool, ParticipantRole> participant) =>
         New(bug, oracle, new RequestCores { NewParticipant = participant, NewEntity = EntityMutants.WithoutKeyInvariant });

@@ -29,7 +29,7 @@ internal enum RequestProbe
     ReadWaitedForACommit,
 }
 
-/// <summary><c>ExecuteAsync</c>. The bank's checkers run too, but their mutants are in <see cref="TransactionsSubject"/>.</summary>
+/// <summary><c>ExecuteAsync</c>. The bank's checkers run too, and most of their mutants are in <see cref="TransactionsSubject"/>.</summary>
 internal sealed class RequestsSubject : Subject
 {
     public override string Name => "requests";
@@ -43,7 +43,7 @@ internal sealed class RequestsSubject : Subject
     [
         RequestOracles.Serializable, RequestOracles.Once, RequestOracles.TrueOutcome, RequestOracles.OldestFirst, SilenceRun.Oracle,
         Liveness.Rule(RequestOracles.CallsEnd),
-        ExpiryOracles.NeverApplied, Liveness.Rule(ExpiryOracles.Shrinks), EarlyReads.Oracle,
+        ExpiryOracles.NeverApplied, Liveness.Rule(ExpiryOracles.Shrinks), EarlyReads.Oracle, "AC1", "P3",
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } = [.. RequestMutants.All, .. ExpiryMutants.All, .. BatchMutants.All];
