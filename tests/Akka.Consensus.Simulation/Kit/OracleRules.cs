@@ -87,6 +87,7 @@ internal static class OracleRules
             + "up early",
         ["T4"] = "no transaction passes an older one that waits for a conflicting key",
         ["T8"] = "an entity never votes yes on a transaction that it has ended or called unknown, even after a replay without expiry",
+        ["T10"] = "a message that reaches an entity after an answer at the decision sees the commit",
 
         // Together
         ["apart"] = "a request to one group is never chosen in another",
