@@ -52,6 +52,7 @@ internal static class MessageMapping
     {
         Body.Register => RegisterMapping.Read(proto.Register),
         Body.Transaction => TransactionMapping.Read(proto.Transaction),
+        Body.Frame => TransactionMapping.Read(proto.Frame),
         Body.Membership => MembershipMapping.Read(proto.Membership),
         Body.OperatorRequest => OperatorMapping.Read(proto.OperatorRequest),
         Body.OperatorAnswer => OperatorMapping.Read(proto.OperatorAnswer),

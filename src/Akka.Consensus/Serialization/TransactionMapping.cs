@@ -14,15 +14,19 @@ internal static class TransactionMapping
 {
     public static bool TryWrite(IMessage message, Proto.Packet to)
     {
-        to.Transaction = ToProto(message);
-        return to.Transaction is not null;
+        if (message is Frame frame)
+            to.Frame = new() { Items = { frame.Items.Select(Write) } };
+        else
+            to.Transaction = ToProto(message);
+        return to.BodyCase != Proto.Packet.BodyOneofCase.None;
     }
+
+    public static Frame Read(Proto.Frame from) => new([.. from.Items.Select(item => new FrameItem(item.Participant, Read(item.Message)))]);
 
     private static Proto.TransactionMessage? ToProto(IMessage message)
     {
         return message switch
         {
-            Frame frame => new Proto.TransactionMessage { Frame = new() { Items = { frame.Items.Select(Write) } } },
             StoreBatch store => new Proto.TransactionMessage { StoreBatch = TransactionEventMapping.ToProto(store.Batch, store.Number) },
             BatchStored stored => new Proto.TransactionMessage
             {
@@ -113,7 +117,6 @@ internal static class TransactionMapping
 
     public static IMessage Read(Proto.TransactionMessage from) => from.BodyCase switch
     {
-        Body.Frame => new Frame([.. from.Frame.Items.Select(item => new FrameItem(item.Participant, Read(item.Message)))]),
         Body.StoreBatch => new StoreBatch(from.StoreBatch.Number, TransactionEventMapping.BatchFrom(from.StoreBatch)),
         Body.BatchStored => new BatchStored(from.BatchStored.Number, [.. from.BatchStored.Begun], [.. from.BatchStored.Prepared]),
         Body.NeedPredecessor => new NeedPredecessor(FromProto(from.NeedPredecessor)),
