@@ -1,5 +1,4 @@
 using Akka.Consensus.Cli;
-using Akka.Consensus.TestKit.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,5 @@
 using Akka.Consensus.Cli;
 using Akka.Consensus.Cli.Lab.Bench;
-using Akka.Consensus.TestKit.Nodes;
 using dotnet_etcd;
 using Etcdserverpb;
 using Google.Protobuf;

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Akka.Consensus.Cli;
-using Akka.Consensus.TestKit.Nodes;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 

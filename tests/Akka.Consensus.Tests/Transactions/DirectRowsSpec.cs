@@ -18,6 +18,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>Participants' rows that are written into the table of Akka.Persistence.Sql without the plugin.</summary>
+[Trait("Tier", "gate")]
 public sealed class DirectRowsSpec(PostgresServer server) : TestBed, IClassFixture<PostgresServer>
 {
     // Each row then shows how it was written.
