@@ -24,6 +24,7 @@ internal static class HelpTexts
         "state-machines" or "state-machines skip" or "state-machines retire" or "state-machines repair" => OperatorHelpTexts.StateMachines,
         "health" => Health,
         "status" or "blockers" or "top" => OperatorHelpTexts.Contention,
+        "partitions" => OperatorHelpTexts.Partitions,
         "console" => OperatorHelpTexts.WebConsole,
         "locks" => Locks,
         "sessions" => Sessions,

@@ -157,6 +157,17 @@ internal static class OperatorHelpTexts
         Exit codes: 0 success; 1 `status` has found a problem; 75 no quorum: the output is the last state that one node knows.
         """;
 
+    public const string Partitions = """
+        Lists each partitioned worker that at least one process runs. A replica is `leaving` while it passes its partitions on, because it
+        is stopping or cannot run its workers. A partition is `unowned` for a moment while it moves. --json lists every partition.
+
+        Examples:
+          akka-consensus partitions
+          akka-consensus partitions --json
+
+        Exit codes: 0 success; 75 no quorum: the output is the last state that one node knows.
+        """;
+
     public const string WebConsole = """
         The console listens on loopback only, and prints its address with a token. Whoever has the token has the rights of this process.
         For JSON: curl -H "Authorization: Bearer TOKEN" "http://127.0.0.1:PORT/?format=json"

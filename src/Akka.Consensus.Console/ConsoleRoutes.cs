@@ -74,6 +74,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
                 ListPages.Search(query["prefix"].ToString()));
         Add("elections", "Elections", query => SearchAsync(ElectionName.Prefix, Text(query, "after")),
             (reading, _) => ListPages.Elections(reading.Value));
+        Add("partitions", "Partitions", _ => ReadAsync(PartitionedWork.ReadAsync), (reading, _) => ListPages.Partitions(reading.Value));
         Add("sessions", "Sessions", query => ReadAsync(source => source.ListSessionsAsync(Actions.Number(query, "after", absent: 0))),
             (reading, visit) => ListPages.Sessions(reading.Value, visit.MayAct));
         Add("transactions", "Transactions", _ => ReadAsync(_ => ListTransactionsAsync()),

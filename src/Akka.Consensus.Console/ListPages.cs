@@ -58,6 +58,20 @@ internal static class ListPages
         <p class="quiet">Singletons and shards hold <a href="{Url("locks", ("prefix", LeaseName.Prefix))}">leases</a>.</p>
         """;
 
+    public static Html Partitions(List<PartitionedWork> all) => all.Count == 0
+        ? Of($"""<p class="empty">{PartitionedWork.NoneKnown}</p>""")
+        : Join(all, work => $"""
+            <h2><span class="name">{work.Name}</span></h2>
+            {(work.Unowned.Count == 0
+                ? Of($"""<p class="quiet">{Words.Count(work.Count, "partition")}, all owned.</p>""")
+                : Notice("warn", $"Unowned: {work.Unowned.Count} of {work.Count} partitions ({PartitionedWork.Ranges(work.Unowned)})."))}
+            {Table($"Owners of {work.Name}", "Owner|Session#|State|Count#|Share|Partitions", work.Owners, owner =>
+            [
+                Who(owner.Node), owner.Session, Badge(owner.IsLeaving ? "warn" : "good", PartitionedWork.StateOf(owner)),
+                owner.Partitions.Count, Bar(owner.Partitions.Count, work.Count, "hold"), Prose(PartitionedWork.Ranges(owner.Partitions)),
+            ], "It has no replica.")}
+            """);
+
     public static Html StateMachines(IReadOnlyList<StateMachineStatus> all) =>
         Table("State machines", "State machine or map|Node|Condition|Size#|Limit#|Used|Version#|Problem", all, m =>
         [

@@ -9,6 +9,18 @@ public interface ILockedWorker
     Task RunAsync(LockHandle held, CancellationToken cancellationToken);
 }
 
+/// <summary>Work that is spread over all processes. See <see cref="WorkerExtensions.AddPartitionedWorker"/>.</summary>
+public interface IPartitionedWorker
+{
+    /// <summary>
+    /// Does the work of one partition. Called when this process gets the partition, and again after an exception. If it returns, the
+    /// process keeps the partition, and the work runs again only after a move or a loss.
+    /// </summary>
+    /// <param name="partition">The partition, with its fencing token.</param>
+    /// <param name="cancellationToken">Cancelled when the partition moves, its lock is lost, or the host shuts down.</param>
+    Task RunAsync(WorkPartition partition, CancellationToken cancellationToken);
+}
+
 /// <summary>Work that runs only while its process leads an election. See <see cref="WorkerExtensions.AddLeaderWorker"/>.</summary>
 public interface ILeaderWorker
 {

@@ -1,5 +1,8 @@
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Partitions;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Names;
+using Akka.Consensus.Partitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -7,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Consensus.Hosting;
 
-/// <summary>Adds hosted services that run in one process at a time.</summary>
+/// <summary>Adds hosted services whose work runs in one process at a time.</summary>
 public static class WorkerExtensions
 {
     /// <summary>
@@ -44,6 +47,37 @@ public static class WorkerExtensions
         });
     }
 
+    /// <summary>
+    /// Spreads partitions evenly over all processes that add this name, and runs a worker for each of this process's partitions. Each
+    /// partition is a lock, and moves only after its worker has ended. A worker that throws is logged, and restarted after a back-off.
+    /// A shutdown follows the rules of <see cref="AddLockedWorker"/>.
+    /// </summary>
+    /// <typeparam name="TWorker">The worker. Each run of each partition resolves it in a new scope.</typeparam>
+    /// <param name="services">The application's services.</param>
+    /// <param name="name">1 to 256 bytes of UTF-8, without '#'.</param>
+    /// <param name="partitions">The number of partitions: 1 to <see cref="WorkPartition.MaxCount"/>. While other processes have another
+    /// number, this one runs none.</param>
+    /// <exception cref="ArgumentException">The name or the number is invalid.</exception>
+    public static IServiceCollection AddPartitionedWorker<TWorker>(this IServiceCollection services, string name, int partitions)
+        where TWorker : class, IPartitionedWorker
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        var checkedName = PartitionName.Checked(name);
+        WorkPartition.CheckCount(partitions, nameof(partitions));
+
+        // Two workers with one name would each get only some of the partitions, and each key only one of the two kinds of work.
+        if (services.Any(service => !service.IsKeyedService && checkedName.Equals(service.ImplementationInstance)))
+            throw new ArgumentException($"A partitioned worker named '{name}' was already added. Give each its own name.", nameof(name));
+        services.AddSingleton(typeof(PartitionName), checkedName);
+        return services.AddWorker<TWorker>(name, (provider, locks) =>
+        {
+            var (own, log) = (PartitionLocks.Of(locks, name, partitions), provider.GetRequiredService<ILogger<TWorker>>());
+            return stop => new PartitionRunner(own, new PartitionPlan(partitions),
+                (partition, ended) => InScopeAsync<TWorker>(provider, worker => worker.RunAsync(partition, ended)),
+                (level, failure, text) => WorkerLog.OfPartitions(log, WorkerLog.LevelOf(level), text, failure)).RunAsync(stop);
+        });
+    }
+
     private static IServiceCollection AddWorker<TWorker>(this IServiceCollection services, string name,
         Func<IServiceProvider, IReplicatedLocks, Func<CancellationToken, Task>> prepare)
         where TWorker : class
@@ -68,9 +102,7 @@ public static class WorkerExtensions
         WorkerLog.Started(log, name, token.Value);
         try
         {
-            var scope = provider.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false))
-                await run(scope.ServiceProvider.GetRequiredService<TWorker>()).ConfigureAwait(false);
+            await InScopeAsync(provider, run).ConfigureAwait(false);
         }
         finally
         {
@@ -79,5 +111,13 @@ public static class WorkerExtensions
             else
                 WorkerLog.Stopped(log, name);
         }
+    }
+
+    private static async Task InScopeAsync<TWorker>(IServiceProvider provider, Func<TWorker, Task> run)
+        where TWorker : class
+    {
+        var scope = provider.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+            await run(scope.ServiceProvider.GetRequiredService<TWorker>()).ConfigureAwait(false);
     }
 }

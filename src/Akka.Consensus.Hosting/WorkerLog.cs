@@ -23,4 +23,15 @@ internal static partial class WorkerLog
     [LoggerMessage(5, LogLevel.Warning, "The worker for '{Name}' has stopped, because its lock was lost ({Reason}).",
         EventName = "WorkerLostLock")]
     public static partial void Lost(ILogger log, string name, LossReason reason);
+
+    [LoggerMessage(EventId = 6, Message = "{Text}", EventName = "Partitions")]
+    public static partial void OfPartitions(ILogger log, LogLevel level, string text, Exception? failure);
+
+    public static LogLevel LevelOf(Event.LogLevel level) => level switch
+    {
+        Event.LogLevel.ErrorLevel => LogLevel.Error,
+        Event.LogLevel.WarningLevel => LogLevel.Warning,
+        Event.LogLevel.InfoLevel => LogLevel.Information,
+        _ => LogLevel.Debug,
+    };
 }

@@ -9,7 +9,7 @@ internal static class InProcessTool
     private static readonly string[] Requests =
     [
         "status", "health", "leader", "members", "cluster", "locks", "sessions", "blockers", "top", "log", "history", "release", "decide",
-        "transactions", "state-machines", "map",
+        "partitions", "transactions", "state-machines", "map",
     ];
 
     public static bool CanRun(string[] arguments) => arguments switch

@@ -17,7 +17,7 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
 
     /// <summary>The names of the commands. <c>history</c> takes the name of a lock, and <c>locks</c> may.</summary>
     public static IReadOnlyList<string> Names { get; } =
-        ["status", "blockers", "top", "locks", "sessions", "log", "history", "cluster", "state-machines", "transactions"];
+        ["status", "blockers", "top", "locks", "sessions", "log", "history", "cluster", "partitions", "state-machines", "transactions"];
 
     /// <summary>A one-sentence description of each of the <see cref="Names"/>, for the help text of a command palette.</summary>
     public static IReadOnlyDictionary<string, string> Descriptions { get; } = new Dictionary<string, string>
@@ -30,6 +30,7 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
         ["log"] = "Show the most recent lock events.",
         ["history"] = "Show the most recent events of the named lock.",
         ["cluster"] = "List the voters, or with 'members' or 'actors' the members, singletons and shards of the Akka cluster.",
+        ["partitions"] = "Show how many partitions each replica owns, and which are unowned.",
         ["state-machines"] = "List the replicated state machines and their condition on each node.",
         ["transactions"] = "List the active transactions and why they wait, or with 'details' what each node and participant reports.",
     }.AsReadOnly();
@@ -71,12 +72,14 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
                 Marked(await _inspector.ReadAsync(ClusterActors.ReadAsync, stop).ConfigureAwait(false), ClusterLines.Of),
             ("cluster", ["down" or "leave", _] or ["down" or "leave", _, "--force"]) =>
                 [await RemoveAsync(arguments!, stop).ConfigureAwait(false)],
+            ("partitions", []) =>
+                Marked(await _inspector.ReadAsync(PartitionedWork.ReadAsync, stop).ConfigureAwait(false), PartitionedWork.Lines),
             ("state-machines", []) => GroupLines.OfStateMachines(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
             ("transactions", []) => TransactionLines.Of(await TransactionsAsync(stop).ConfigureAwait(false)),
             ("transactions", ["details" or "--details"]) => TransactionLines.OfReports(await TransactionsAsync(stop).ConfigureAwait(false)),
             _ => throw new ArgumentException($"The command '{name}' is unknown, or has the wrong arguments. The commands are status, "
                 + "blockers, top, locks [NAME], sessions, log, history NAME, cluster [members | actors | down MEMBER | leave MEMBER], "
-                + "state-machines and transactions [details].", nameof(name)),
+                + "partitions, state-machines and transactions [details].", nameof(name)),
         };
         return [.. lines.Select(Printable.Text)];
     }

@@ -18,13 +18,15 @@ internal static class LockNames
             throw new ArgumentException($"'{name}' is the lock of an Akka.Coordination lease. Use the lease.", parameter);
         if (ElectionName.IsReserved(name))
             throw new ArgumentException($"'{name}' is the lock of an election. Use GetElection.", parameter);
+        if (PartitionName.IsReserved(name))
+            throw new ArgumentException($"'{name}' is the lock of a partitioned worker. Choose another name.", parameter);
         if (MemberLocks.Includes(name) && ClusterLocks.NamesMember(name))
             throw new ArgumentException($"'{name}' is reserved for a member of an Akka cluster. Choose another name.", parameter);
     }
 
-    /// <summary>Whether the name is that of a lease, an election or the downing provider.</summary>
+    /// <summary>Whether the name is that of a lease, an election, a partitioned worker or the downing provider.</summary>
     public static bool IsReserved(string name) =>
-        LeaseName.IsReserved(name) || ElectionName.IsReserved(name) || ClusterLocks.IsReserved(name);
+        LeaseName.IsReserved(name) || ElectionName.IsReserved(name) || PartitionName.IsReserved(name) || ClusterLocks.IsReserved(name);
 
     /// <summary>Checks several locks that are to be acquired together, and returns them.</summary>
     /// <exception cref="ArgumentException">They cannot be acquired together.</exception>

@@ -33,6 +33,10 @@ internal static class PrintableLogging
     public static void Error(this ILoggingAdapter log, Exception? cause, string format, params object?[] values) =>
         Write(log, LogLevel.ErrorLevel, cause, format, values);
 
+    /// <summary>Logs a finished text at any level.</summary>
+    public static void At(this ILoggingAdapter log, LogLevel level, Exception? cause, string text) =>
+        Write(log, level, cause, "{0}", [text]);
+
     private static void Write(ILoggingAdapter log, LogLevel level, Exception? cause, string format, object?[] values)
     {
         if (!log.IsEnabled(level))

@@ -122,6 +122,8 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("blockers", ["blockers"]),
         ("blockers", ["blockers", "--json"]),
         ("top", ["top"]),
+        ("partitions", ["partitions"]),
+        ("partitions", ["partitions", "--json"]),
         ("console", ["console", "--contact", Hostile]),
         ("state-machines", ["state-machines", "--contact", Hostile]),
         ("state-machines skip", ["state-machines", "skip", Hostile, "1"]),

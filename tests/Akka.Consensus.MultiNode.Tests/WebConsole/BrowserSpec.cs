@@ -64,10 +64,11 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         var held = await shop.Locks.Get(Markup, new LockOptions { Label = Markup, Value = Markup }).AcquireAsync();
         _ = shop.Locks.Get(Markup).AcquireAsync();
         await shop.Locks.GetElection(Markup).CampaignAsync(Markup);
+        _ = shop.Locks.RunPartitionsAsync(Markup, partitions: 4, (_, ended) => Task.Delay(Timeout.Infinite, ended));
         var (page, name) = (await shop.SignInAsync("operator"), Uri.EscapeDataString(Markup));
         string[] views =
             ["/?", $"/lock?name={name}", $"/locks?prefix={name}", "/graph?", "/prefixes?", "/sessions?", "/elections?", "/transactions?",
-                "/state-machines?", "/cluster?"];
+                "/state-machines?", "/cluster?", "/partitions?"];
 
         foreach (var view in views)
             Assert.True((await (await page.APIRequest.GetAsync(shop.UrlOf($"{view}&format=json")))

@@ -20,3 +20,10 @@ internal interface IReports
 {
     Task WriteAsync(FencingToken token, CancellationToken lost);
 }
+
+internal interface IOutbox
+{
+    Task<IReadOnlyList<string>> ListTenantsAsync(CancellationToken cancellationToken);
+
+    Task SendAsync(string tenant, FencingToken token, CancellationToken cancellationToken);
+}

@@ -61,6 +61,21 @@ public sealed class HostSamplesSpec : TestBed
             Assert.Equal((2, 1), (grants, reports.Count));
         });
 
+    [Fact(DisplayName = "The manual's partitioned worker should serve each tenant from one of two replicas")]
+    public void The_relay_should_serve_each_tenant_once() => ConsensusSimulation.Run(async sim =>
+    {
+        Outbox[] outboxes = [new(), new()];
+        foreach (var (number, outbox) in outboxes.Index())
+            sim.Process($"{number}").RunHost(services => Samples.OutboxRelay.AddTo(services.AddSingleton<IOutbox>(outbox)));
+        await sim.AdvanceAsync(TimeSpan.FromSeconds(3));
+        Array.ForEach(outboxes, outbox => outbox.Served.Clear());
+
+        await sim.AdvanceAsync(TimeSpan.FromSeconds(2));
+
+        Assert.All(outboxes, outbox => Assert.NotEmpty(outbox.Served));
+        Assert.Equal(Outbox.Tenants.Order(), outboxes.SelectMany(outbox => outbox.Served).Order());
+    });
+
     [Fact(DisplayName = "The manual's further calls should all take effect together")]
     public void The_further_calls_should_take_effect()
     {
@@ -73,6 +88,18 @@ public sealed class HostSamplesSpec : TestBed
     }
 
     private static IHost Build(Action<IServiceCollection> configure) => TestHost.Build(builder => configure(builder.Services));
+
+    private sealed class Outbox : IOutbox
+    {
+        public static IReadOnlyList<string> Tenants { get; } = [.. Enumerable.Range(0, 20).Select(i => $"tenant-{i}")];
+
+        public HashSet<string> Served { get; } = [];
+
+        public Task<IReadOnlyList<string>> ListTenantsAsync(CancellationToken cancellationToken) => Task.FromResult(Tenants);
+
+        public Task SendAsync(string tenant, FencingToken token, CancellationToken cancellationToken) =>
+            Task.FromResult(Served.Add(tenant));
+    }
 
     private sealed class Reports : IReports
     {

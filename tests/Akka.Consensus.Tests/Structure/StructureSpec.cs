@@ -32,7 +32,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Sessions", "Driver"],
             ["StateMachines"],
             ["Locks"],
-            ["Replica", "Migrations", "Downing"],
+            ["Replica", "Migrations", "Downing", "Partitions"],
             ["Leader"],
             ["AtomicCommit", "Administration"],
             ["Authorization"],
@@ -54,6 +54,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Client"],
             ["Locks"],
             ["Elections"],
+            ["Partitions"],
             ["Transactions", "Administration", "Clustering"],
             ["Lease"],
             ["Inspection"]));
