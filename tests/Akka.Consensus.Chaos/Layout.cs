@@ -73,6 +73,12 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>The PostgreSQL database of the seats.</summary>
     public string DatabaseName { get; init; } = "postgres";
 
+    /// <summary>The number of partitions of the application's partitioned worker; 0 if it has none.</summary>
+    public int Partitions { get; init; }
+
+    /// <summary>The number of keys on which these partitions work. Without keys, their workers are idle.</summary>
+    public int PartitionKeys { get; init; }
+
     public bool HasSeats => Seats > 0;
 
     public int Count => HasSeats ? Seats : Voters + Learners + Clients;

@@ -45,6 +45,8 @@ internal sealed class Member(Layout layout, int index)
         builder.Services.AddAkka(Layout.SystemName, akka => AddActors(AddCluster(akka)));
         if (layout.HasLeases)
             builder.Services.AddReplicatedLocks().AddLockedWorker<RecordingWorker>(RecordingWorker.Name);
+        if (layout.HasLeases && layout.Partitions > 0)
+            builder.Services.AddSingleton(layout).AddPartitionedWorker<PartitionRecorder>(PartitionRecorder.Name, layout.Partitions);
         using var host = builder.Build();
         await host.StartAsync();
 

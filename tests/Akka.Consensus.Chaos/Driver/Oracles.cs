@@ -66,6 +66,8 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
             missing.Add("The remembered entity runs nowhere.");
         if (deployment.Layout.HasLeases && !running.Exists(instance => instance.Actor == RecordingWorker.Name))
             missing.Add("The worker runs nowhere.");
+        if (deployment.Layout.Partitions > 0 && !PartitionScenarios.IsBalanced(deployment, deployment.Replicas))
+            missing.Add("The partitions do not all run in even shares.");
         return missing;
     }
 

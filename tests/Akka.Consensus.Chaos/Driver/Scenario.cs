@@ -34,7 +34,7 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         var hasPassed = true;
         for (var round = 0; round < rounds; round++)
         {
-            if (withPlain && !Layout.IsPlain && !Layout.HasBank && !Layout.HasSeats)
+            if (withPlain && !Layout.IsPlain && !Layout.HasBank && !Layout.HasSeats && Layout.Partitions == 0)
                 plain.AddRange((await MeasureAsync(Layout with { IsPlain = true })).Figures);
             var result = await MeasureAsync(Layout);
             ours.AddRange(result.Figures);

@@ -34,6 +34,7 @@ internal static class Scenarios
         new("idle", Three with { Backlog = 0, Clients = 2 }, (run, _) => IdleAsync(run)) { HasOwnFigures = true },
         .. CrashScenarios.All,
         .. QuorumScenarios.All,
+        .. PartitionScenarios.All,
         .. MigrationScenarios.All,
         .. SeatScenarios.All,
         .. StandbyScenarios.All,
