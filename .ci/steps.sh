@@ -14,6 +14,7 @@ command -v initdb > /dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >
 PATH=$PATH:/usr/sbin command -v ip > /dev/null || packages+=(iproute2)
 PATH=$PATH:/usr/sbin command -v nft > /dev/null || packages+=(nftables)
 command -v strace > /dev/null || packages+=(strace)
+command -v curl > /dev/null || packages+=(curl)
 command -v unzip > /dev/null || packages+=(unzip)
 command -v shellcheck > /dev/null || packages+=(shellcheck)
 command -v chromium > /dev/null || packages+=(chromium)

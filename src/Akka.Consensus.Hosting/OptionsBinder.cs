@@ -17,17 +17,20 @@ internal static class OptionsBinder
                 $"The configuration section '{(section as IConfigurationSection)?.Path}' is missing or empty. Check its name.");
         }
 
-        return Fill(new ConsensusOptions(), section);
+        return Fill(section, new ConsensusOptions());
     }
 
-    private static T Fill<T>(T options, IConfiguration section)
+    /// <summary>Sets the properties of the options, and of further objects that share the section.</summary>
+    public static T Fill<T>(IConfiguration section, T options, params object[] further)
+        where T : notnull
     {
-        var known = typeof(T).GetProperties().Where(p => p.CanWrite).ToList();
+        object[] targets = [options, .. further];
+        var known = targets.SelectMany(target => target.GetType().GetProperties()).Where(p => p.CanWrite).ToList();
         foreach (var entry in section.GetChildren())
         {
             var property = known.Find(p => p.Name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase))
                 ?? throw Refuse(entry, $"is not an option. The options are {string.Join(", ", known.Select(p => p.Name))}");
-            property.SetValue(options, ValueOf(entry, property));
+            property.SetValue(targets.First(property.DeclaringType!.IsInstanceOfType), ValueOf(entry, property));
         }
 
         return options;
@@ -41,7 +44,7 @@ internal static class OptionsBinder
         if (type == typeof(ConsensusTlsOptions))
         {
             return string.IsNullOrEmpty(entry.Value)
-                ? Fill(new ConsensusTlsOptions(), entry)
+                ? Fill(entry, new ConsensusTlsOptions())
                 : throw Refuse(entry, $"must be a section, with keys such as {entry.Path}:Certificate");
         }
 

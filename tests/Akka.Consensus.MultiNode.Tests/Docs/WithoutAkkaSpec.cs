@@ -1,33 +1,169 @@
+using System.Net;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Replication;
+using Akka.Hosting;
+using Manual;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.Docs;
 
-/// <summary>The program of docs/start/without-akka.md runs.</summary>
-[Trait("Tier", "gate")]
-public sealed class WithoutAkkaSpec
+/// <summary><c>AddConsensus</c>, and the jobs of docs/start/without-akka.md. <c>.ci/packages</c> runs its program.</summary>
+public sealed class WithoutAkkaSpec : IDisposable
 {
-    public const string Command = "without-akka";
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
-    [Fact(DisplayName = "Two processes of the manual's program should take turns with one lock, under rising tokens")]
-    public async Task The_program_should_run()
+    private string Database => new SqliteConnectionStringBuilder { DataSource = Path.Combine(_folder.FullName, "shop.db") }.ToString();
+
+    [Theory]
+    [InlineData("", "Consensus:Host is not set")]
+    [InlineData("Host=0.0.0.0", "Consensus:Host is '0.0.0.0'")]
+    [InlineData("Host=shop:4053", "Set the port in Consensus:Port")]
+    [InlineData("Host=127.0.0.1 Port=70000", "Consensus:Port is 70000")]
+    [InlineData("Host=127.0.0.1 Prot=1", "Consensus:Prot is not an option")]
+    [InlineData("Host=127.0.0.1 InDatabase=false", "Remove Consensus:InDatabase")]
+    [InlineData("Host=127.0.0.1 TablePrefix=a;b", "Consensus:TablePrefix must have")]
+    [InlineData("Host=shop.invalid", "without mutual TLS")]
+    [InlineData("Development=true", "cannot run in the environment Production")]
+    public async Task An_unsafe_or_invalid_section_should_be_refused_at_the_start(string settings, string words)
     {
-        var (folder, port) = (Directory.CreateTempSubdirectory("akka-consensus-"), FreePorts.Take(2));
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        await using (LoggedProcess first = Start(0), second = Start(1))
-        {
-            await first.SaidAsync("Application started");
-            await second.SaidAsync("Application started");
+        await using var app = Build("Production", settings, Database);
 
-            // Two groups would each count up from their own start, so one of these comparisons would fail.
-            var (a, b, c) = (await ShipAsync(0), await ShipAsync(1), await ShipAsync(0));
-            Assert.True(a < b && b < c, $"The tokens are {a}, {b} and {c}.");
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => app.StartAsync());
+
+        Assert.Contains(words, refusal.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_missing_connection_string_should_be_refused_also_in_development()
+    {
+        await using var app = Build("Development", "", connectionString: null);
+
+        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => app.StartAsync());
+
+        Assert.Contains("connection string of AddConsensus is missing", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_second_ActorSystem_should_be_refused()
+    {
+        await using var app = Build("Testing", "Development=true", connectionString: null, services => services.AddAkka("own", _ => { }));
+
+        var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => app.StartAsync());
+
+        Assert.Contains("do not call AddAkka", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_flag_and_the_probes_should_work_without_a_database_and_before_the_routes_of_the_application()
+    {
+        await using var app = Build("Testing", "Development=true Maps=flags,jobs", connectionString: null, UsualJobs.Flags.AddTo);
+        app.Run(context => Task.FromResult(context.Response.StatusCode = (int)HttpStatusCode.Unauthorized));
+        await app.StartAsync();
+        var flags = app.Services.GetRequiredService<UsualJobs.Flags>();
+        await UntilAsync(() => flags.IsOn("new-checkout") == false);
+
+        await new TypedMap<bool>(app.Services.GetRequiredKeyedService<IReplicatedMap>("flags")).PutAsync("new-checkout", true, Patience);
+
+        await UntilAsync(() => flags.IsOn("new-checkout") == true);
+        await UntilAsync(async () => await StatusAsync(app, "/consensus/ready") == HttpStatusCode.OK);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(app, "/consensus/live"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(app, "/ready"));
+        await app.StopAsync();
+    }
+
+    [Fact]
+    public void Replicas_with_different_limits_should_share_the_semaphore_of_the_manual() => TestKit.ConsensusSimulation.Run(async sim =>
+    {
+        var calls = 0;
+        var end = new TaskCompletionSource();
+        foreach (var (name, limit) in new[] { ("old", 3), ("new", 7) })
+        {
+            for (var i = 0; i < 10; i++)
+                sim.Process(name).Run(p => UsualJobs.LimitAsync(p.Locks, limit, _ => CallAsync(name == "old" ? end.Task : null)));
+            await sim.AdvanceAsync(TimeSpan.FromSeconds(1));
+            Assert.Equal(3, calls);
         }
 
-        folder.Delete(recursive: true);
+        end.SetResult();
+        await sim.AdvanceAsync(TimeSpan.FromSeconds(1));
 
-        Task<long> ShipAsync(int replica) => http.GetFromJsonAsync<long>($"http://127.0.0.1:{port + replica}/ship");
+        Assert.Equal(10 + 7, calls);
 
-        LoggedProcess Start(int replica) => LoggedProcess.Start("env", $"--chdir={folder}",
-            "dotnet", typeof(WithoutAkkaSpec).Assembly.Location, Command, $"--urls=http://127.0.0.1:{port + replica}");
+        Task CallAsync(Task? until)
+        {
+            calls++;
+            return until ?? new TaskCompletionSource().Task;
+        }
+    });
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task Three_replicas_should_migrate_in_turn_before_they_start_and_leave_the_tables_of_the_application_alone()
+    {
+        Execute("CREATE TABLE tags (name TEXT); CREATE TABLE journal (amount INTEGER)");
+        var apps = Enumerable.Range(0, 3).Select(_ => Build("Development", "TablePrefix=locks_", Database)).ToList();
+        var (inside, overlaps, turns) = (0, 0, 0);
+
+        await Task.WhenAll(apps.Select(app => Task.Run(async () =>
+        {
+            await UsualJobs.MigrateAsync(app, async _ =>
+            {
+                Interlocked.Add(ref overlaps, Interlocked.Increment(ref inside) - 1);
+                var locks = app.Services.GetRequiredService<IReplicatedLocks>();
+                var others = 3 - Interlocked.Increment(ref turns);
+                await UntilAsync(async () => (await locks.DescribeAsync("migration", Patience)).Waiting == others);
+                Interlocked.Decrement(ref inside);
+            });
+            await app.StartAsync();
+            await UntilAsync(async () => await StatusAsync(app, "/consensus/ready") == HttpStatusCode.OK);
+        }))).WaitAsync(2 * Patience);
+
+        Assert.Equal((3, 0), (turns, overlaps));
+        Assert.Equal("journal locks_journal locks_journal_tags locks_snapshot tags", Execute(
+            "SELECT group_concat(name, ' ' ORDER BY name) FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'"));
+        await Task.WhenAll(apps.Select(async app =>
+        {
+            await app.StopAsync();
+            await app.DisposeAsync();
+        }));
+    }
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    private WebApplication Build(string environment, string settings, string? connectionString, Action<IServiceCollection>? add = null)
+    {
+        // The tests' own folder has the sample's appsettings.json.
+        var builder = WebApplication.CreateSlimBuilder(
+            new WebApplicationOptions { EnvironmentName = environment, ContentRootPath = _folder.FullName });
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        builder.Configuration.AddCommandLine([.. settings.Split(' ').Where(one => one.Length > 0).Select(one => $"Consensus:{one}")]);
+        builder.Services.AddConsensus(ConsensusDatabase.Sqlite, connectionString, builder.Configuration.GetSection("Consensus"), options =>
+            (options.DataDirectory, options.SessionTimeToLive) = (Path.Combine(_folder.FullName, "node"), Patience));
+        add?.Invoke(builder.Services);
+        return builder.Build();
+    }
+
+    private async Task<HttpStatusCode> StatusAsync(WebApplication app, string path) =>
+        (await _http.GetAsync(new Uri(app.Urls.First() + path))).StatusCode;
+
+    private object? Execute(string sql)
+    {
+        using var connection = new SqliteConnection($"{Database};Pooling=False");
+        connection.Open();
+        using var command = new SqliteCommand(sql, connection);
+        return command.ExecuteScalar();
     }
 }

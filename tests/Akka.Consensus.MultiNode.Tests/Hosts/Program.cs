@@ -49,12 +49,6 @@ public static class Program
             return 0;
         }
 
-        if (arguments is [Docs.WithoutAkkaSpec.Command, .. var urls])
-        {
-            await Manual.WithoutAkka.RunAsync(urls);
-            return 0;
-        }
-
         if (arguments is [Docs.InventoryNode.Command, var node])
         {
             await JsonSerializer.Deserialize<Docs.InventoryNode>(node)!.RunAsync();

@@ -1,10 +1,6 @@
-// Packages: Akka.Consensus.Hosting, Akka.Cluster.Hosting, Akka.Persistence.Sql.Hosting, Akka.Persistence.Sql
-using Akka.Cluster.Hosting;
+// Packages: Akka.Consensus.AspNetCore
 using Akka.Consensus;
 using Akka.Consensus.Hosting;
-using Akka.Hosting;
-using Akka.Persistence.Sql.Hosting;
-using Akka.Remote.Hosting;
 using Microsoft.AspNetCore.Builder;
 
 namespace Manual;
@@ -15,13 +11,7 @@ internal static class WithoutAkka
     {
         // sample begin
         var builder = WebApplication.CreateBuilder(args);
-        builder.Services.AddReplicatedLocks();
-        builder.Services.AddAkka("shop", akka => akka
-            .WithRemoting("127.0.0.1", 0)                             // where the other replicas reach this one; 0 is any free port
-            .WithClustering()
-            .WithSqlPersistence("Data Source=shop.db", "SQLite.MS")   // the same database for all replicas
-            .WithConsensus(options => options.InDatabase = true)
-            .WithConsensusClustering());                              // the replicas find each other through the database
+        builder.Services.AddConsensus(ConsensusDatabase.Sqlite, "Data Source=shop.db", builder.Configuration.GetSection("Consensus"));
 
         var app = builder.Build();
         app.MapGet("/ship", async (IReplicatedLocks locks) =>

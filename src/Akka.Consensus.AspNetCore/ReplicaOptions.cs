@@ -1,0 +1,56 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>The keys that <c>AddConsensus</c> reads beside those of <see cref="ConsensusOptions"/>. They replace calls of Akka.</summary>
+internal sealed class ReplicaOptions
+{
+    private const int UsualPort = 4053;
+
+    /// <summary>The address at which the other replicas reach this one.</summary>
+    public string? Host { get; set; }
+
+    public int? Port { get; set; }
+
+    /// <summary>The names of the maps.</summary>
+    public IReadOnlyList<string>? Maps { get; set; }
+
+    /// <summary>Whether this process is a group of its own, without a database.</summary>
+    public bool? Development { get; set; }
+
+    public bool? CreateTables { get; set; }
+
+    public string? TablePrefix { get; set; }
+
+    /// <summary>The name of the ActorSystem, which all replicas of a group must share.</summary>
+    public string? SystemName { get; set; }
+
+    /// <param name="akka">The ActorSystem's builder.</param>
+    /// <param name="isDevelopment">Whether the host's environment is Development.</param>
+    /// <param name="key">Returns the path of an option, for messages.</param>
+    public void Listen(AkkaConfigurationBuilder akka, bool isDevelopment, Func<string, string> key)
+    {
+        // A default of loopback would leave replicas on different hosts waiting for each other, with no hint of the cause.
+        var host = !string.IsNullOrWhiteSpace(Host) ? Host.Trim()
+            : isDevelopment ? $"{IPAddress.Loopback}"
+            : throw new ConsensusConfigurationException($"{key(nameof(Host))} is not set. Set it to the address at which the other "
+                + "replicas reach this one, such as its pod's IP address. If all replicas run on one host, set it to 127.0.0.1.");
+        var address = IPAddress.TryParse(host, out var parsed) ? parsed : null;
+        if (Uri.CheckHostName(host) == UriHostNameType.Unknown || IPAddress.Any.Equals(address) || IPAddress.IPv6Any.Equals(address))
+        {
+            throw new ConsensusConfigurationException($"{key(nameof(Host))} is '{host}', but must be a name or an IP address that the "
+                + $"other replicas can connect to. Set the port in {key(nameof(Port))}.");
+        }
+
+        if (Port is < IPEndPoint.MinPort or > IPEndPoint.MaxPort)
+            throw new ConsensusConfigurationException($"{key(nameof(Port))} is {Port}, but must be 0 to {IPEndPoint.MaxPort}.");
+
+        // Replicas on one host need a port each. The others also accept a forwarded port, which arrives on loopback.
+        var isLoopback = PlaintextListening.IsLoopback(host);
+        var bound = isLoopback || address?.AddressFamily == AddressFamily.InterNetworkV6 ? host : $"{IPAddress.Any}";
+        akka.WithRemoting(bound, Port ?? (isLoopback ? 0 : UsualPort), publicHostname: host);
+    }
+}
