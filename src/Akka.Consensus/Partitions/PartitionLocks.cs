@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
@@ -106,8 +107,9 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
     private Task PaceAsync(TimeSpan begun, CancellationToken stop) =>
         begun + ReadInterval - Runtime.Now is { Ticks: > 0 } left ? Runtime.DelayAsync(left, stop) : Task.CompletedTask;
 
-    private Task<EventPage> ReadEventsAsync(EventPosition after, bool mayWait, CancellationToken stop) => RepeatAsync(
-        () => locks.ListEventsAsync(after, name.Semaphore, Consistency.Linearizable, only: null, timeout: null, stop, mayWait), stop);
+    private Task<EventQueryAnswer> ReadEventsAsync(EventPosition after, bool mayWait, CancellationToken stop) =>
+        AskAsync<EventQueryAnswer>(
+            id => new EventQuery(default, id, after, name.Semaphore, IsLinearizable: true) { MayWait = mayWait }, stop);
 
     /// <summary>The worker's held locks after a name.</summary>
     private async Task<List<HeldLock>> ListAsync(string after, CancellationToken stop)
@@ -115,8 +117,7 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
         var (found, start) = (new List<HeldLock>(), name.Start);
         while (true)
         {
-            var page = await RepeatAsync(() => Client.AskAsync<LockQueryAnswer>(
-                id => new LockQuery(default, id, Name: null, after, IsLinearizable: true), timeout: null, stop), stop)
+            var page = await AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, Name: null, after, IsLinearizable: true), stop)
                 .ConfigureAwait(false);
             found.AddRange(page.Locks.Where(held => held.Name.StartsWith(start, StringComparison.Ordinal)));
             if (page.IsComplete || !page.UpTo.StartsWith(start, StringComparison.Ordinal))
@@ -125,7 +126,9 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
         }
     }
 
-    private async Task<T> RepeatAsync<T>(Func<Task<T>> query, CancellationToken stop)
+    /// <summary>Repeats a query until it is answered.</summary>
+    private async Task<T> AskAsync<T>(Func<long, Query> query, CancellationToken stop)
+        where T : class, IQueryAnswer
     {
         var delay = new RetryDelay(ReadInterval, LongestDelay, Runtime.Random);
         while (true)
@@ -133,7 +136,7 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
             stop.ThrowIfCancellationRequested();
             try
             {
-                return await query().ConfigureAwait(false);
+                return await Client.AskAsync<T>(query, timeout: null, stop).ConfigureAwait(false);
             }
             catch (Exception passing) when (passing is ConsensusUnavailableException or ConsensusOverloadedException)
             {
