@@ -74,7 +74,7 @@ public static class WorkerExtensions
             var (own, log) = (PartitionLocks.Of(locks, name, partitions), provider.GetRequiredService<ILogger<TWorker>>());
             return stop => new PartitionRunner(own, new PartitionPlan(partitions),
                 (partition, ended) => InScopeAsync<TWorker>(provider, worker => worker.RunAsync(partition, ended)),
-                (level, failure, text) => WorkerLog.OfPartitions(log, WorkerLog.LevelOf(level), text, failure)).RunAsync(stop);
+                WorkerLog.WriterFor(log)).RunAsync(stop);
         });
     }
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Partitions;
 using Microsoft.Extensions.Logging;
 
 namespace Akka.Consensus.Hosting;
@@ -24,14 +25,18 @@ internal static partial class WorkerLog
         EventName = "WorkerLostLock")]
     public static partial void Lost(ILogger log, string name, LossReason reason);
 
-    [LoggerMessage(EventId = 6, Message = "{Text}", EventName = "Partitions")]
-    public static partial void OfPartitions(ILogger log, LogLevel level, string text, Exception? failure);
-
-    public static LogLevel LevelOf(Event.LogLevel level) => level switch
+    public static PartitionLogWriter WriterFor(ILogger log) => (ofAkka, failure, text) =>
     {
-        Event.LogLevel.ErrorLevel => LogLevel.Error,
-        Event.LogLevel.WarningLevel => LogLevel.Warning,
-        Event.LogLevel.InfoLevel => LogLevel.Information,
-        _ => LogLevel.Debug,
+        var level = ofAkka switch
+        {
+            Event.LogLevel.ErrorLevel => LogLevel.Error,
+            Event.LogLevel.WarningLevel => LogLevel.Warning,
+            Event.LogLevel.InfoLevel => LogLevel.Information,
+            _ => LogLevel.Debug,
+        };
+        OfPartitions(log, level, text, failure);
     };
+
+    [LoggerMessage(EventId = 6, Message = "{Text}", EventName = "Partitions")]
+    private static partial void OfPartitions(ILogger log, LogLevel level, string text, Exception? failure);
 }
