@@ -86,7 +86,7 @@ internal sealed class SeatPlugins : IDisposable
         _snapshotDatabase.RequireDurable();
         Database.RequireNoLossRisk();
         _snapshotDatabase.RequireNoLossRisk();
-        EnsureTable(_journal, Database.RequireUniqueIndex, () =>
+        EnsureTable(_journal, RequireJournalTables, () =>
         {
             FoundEmptyDatabase |= Database.IsEmpty();
             CreateTables(own.JournalId, Database.Owner,
@@ -196,6 +196,12 @@ internal sealed class SeatPlugins : IDisposable
                 + "another database, with akka.consensus.journal.journal-plugin-id and snapshot-plugin-id. To keep the state of an "
                 + "existing group, allow updates until you have taken a backup, and set akka.consensus.seats.restore-from.", denial);
         }
+    }
+
+    private void RequireJournalTables()
+    {
+        Database.RequireUniqueIndex();
+        Database.RequireTagTable();
     }
 
     private void RequireIndex()

@@ -44,7 +44,9 @@ internal static class TableCreation
         var problem = $"The tables of {owner} cannot be created ({words}).";
         return words.Contains("Allow User Variables", StringComparison.Ordinal)
             ? new ConsensusConfigurationException($"{problem} The plugin's auto-initialize needs that option.")
-            : new IOException($"{problem} Correct that, or create the tables yourself and turn off the plugin's auto-initialize.", failure);
+            : new IOException($"{problem} Correct that, or create the tables yourself and turn off the plugin's auto-initialize. "
+                + "With AddConsensus, set TablePrefix if your application has a table of the same name, or set CreateTables to false.",
+                failure);
     }
 
     private sealed class Listener : ReceiveActor

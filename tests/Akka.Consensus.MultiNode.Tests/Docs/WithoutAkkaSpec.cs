@@ -1,13 +1,18 @@
 using System.Net;
+using Akka.Cluster.Hosting;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Replication;
 using Akka.Hosting;
+using Akka.Persistence.Sql.Hosting;
+using Akka.Remote.Hosting;
 using Manual;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Xunit;
@@ -65,7 +70,7 @@ public sealed class WithoutAkkaSpec : IDisposable
     public async Task A_flag_and_the_probes_should_work_without_a_database_and_before_the_routes_of_the_application()
     {
         await using var app = Build("Testing", "Development=true Maps=flags,jobs", connectionString: null, UsualJobs.Flags.AddTo);
-        app.Run(context => Task.FromResult(context.Response.StatusCode = (int)HttpStatusCode.Unauthorized));
+        app.Run(Results.Unauthorized().ExecuteAsync);
         await app.StartAsync();
         var flags = app.Services.GetRequiredService<UsualJobs.Flags>();
         await UntilAsync(() => flags.IsOn("new-checkout") == false);
@@ -134,6 +139,33 @@ public sealed class WithoutAkkaSpec : IDisposable
             await app.StopAsync();
             await app.DisposeAsync();
         }));
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task The_statement_should_find_the_group_of_the_separate_calls_and_add_its_missing_table()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddReplicatedLocks().AddAkka("shop", akka => akka.ConfigureLoggers(loggers => loggers.ClearLoggers())
+            .WithRemoting("127.0.0.1", 0).WithClustering().WithSqlPersistence(Database, "SQLite.MS").WithConsensusClustering()
+            .WithConsensus(options => (options.InDatabase, options.DataDirectory) = (true, Path.Combine(_folder.FullName, "node"))));
+        Assert.Equal("first", await DecideAsync(builder.Build(), "first"));
+
+        Assert.Equal("first", await DecideAsync(Build("Development", "SystemName=shop", Database), "second"));
+
+        Assert.Equal(0L, Execute("SELECT COUNT(*) FROM journal_tags"));
+
+        static async Task<string> DecideAsync(IHost host, string value)
+        {
+            using (host)
+            {
+                await host.StartAsync();
+                await host.Services.GetRequiredService<IReplicatedLocks>().Get("ready").AcquireAsync(Patience);
+                var decided = await host.Services.GetRequiredService<IConsensusRegister>().DecideAsync("who", value).WaitAsync(Patience);
+                await host.StopAsync();
+                return decided;
+            }
+        }
     }
 
     public void Dispose()

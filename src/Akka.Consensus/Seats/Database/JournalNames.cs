@@ -11,6 +11,9 @@ internal sealed record JournalNames(string? Schema, string Table, string Persist
     /// <summary>The column that marks the last row of a deletion; null in the snapshot table.</summary>
     public string? Deleted { get; init; }
 
+    /// <summary>The table with the tags of the journal's events; null if the plugin uses none.</summary>
+    public string? TagTable { get; init; }
+
     /// <param name="plugin">The journal's section with its defaults.</param>
     public static JournalNames Of(Config plugin) =>
         Of(plugin, plugin.GetString("table-compatibility-mode") ?? plugin.GetString("table-mapping"), "journal", "message");
@@ -27,6 +30,9 @@ internal sealed record JournalNames(string? Schema, string Table, string Persist
         {
             Created = Column("created"),
             Deleted = table == "journal" ? Column("deleted") : null,
+            TagTable = table == "journal" && !"Csv".Equals(plugin.GetString("tag-write-mode"), StringComparison.OrdinalIgnoreCase)
+                ? mapping.GetString("tag.table-name")
+                : null,
         };
 
         string Column(string key) => mapping.GetString($"{table}.columns.{key}");

@@ -84,15 +84,17 @@ internal sealed class PluginDatabase
     public void RequireUniqueIndex()
     {
         var table = JournalNames.Of(_connector.Settings);
-        if (Use(connection => connection.Query(Dialect.FindTable(table))) is null)
-        {
-            throw new IOException($"The table {Dialect.NameOf(table)} of {Owner} does not exist, or this user may not see it."
-                + (_connector.Settings.GetBoolean("auto-initialize") ? "" : " Create it, or turn on the plugin's auto-initialize. If the "
-                    + "application creates it, it must do that before the host starts, between Build() and Run()."));
-        }
-
+        RequireTable(table);
         if (Use(connection => FindFault(connection, table)) is { } problem)
             throw new JournalException($"The table {Dialect.NameOf(table)} of {Owner} {problem}");
+    }
+
+    /// <summary>Seats have no tags, but the plugin deletes no row of the journal unless it can delete from that table too.</summary>
+    /// <exception cref="IOException">The table is missing.</exception>
+    public void RequireTagTable()
+    {
+        if (JournalNames.Of(_connector.Settings) is { TagTable: { } tags } journal)
+            RequireTable(journal with { Table = tags });
     }
 
     /// <summary>Whether the database has no table that this user can see. False if it does not tell.</summary>
@@ -173,6 +175,17 @@ internal sealed class PluginDatabase
 
     /// <inheritdoc cref="PluginDialect.FindShortColumn"/>
     public ShortColumn? FindShortColumn() => Use(connection => Dialect.FindShortColumn(connection, Names));
+
+    private void RequireTable(JournalNames table)
+    {
+        if (Use(connection => connection.Query(Dialect.FindTable(table))) is null)
+        {
+            throw new IOException($"The table {Dialect.NameOf(table)} of {Owner} does not exist, or this user may not see it."
+                + (_connector.Settings.GetBoolean("auto-initialize") ? "" : " Create it, or turn on the plugin's auto-initialize "
+                    + "(CreateTables, with AddConsensus). If the application creates it, it must do that before the host starts, between "
+                    + "Build() and Run()."));
+        }
+    }
 
     private string? FindFault(DbConnection connection, JournalNames table)
     {
