@@ -13,10 +13,14 @@ internal static class MapLimits
     /// <summary>The largest number of bytes in a value.</summary>
     public const int MaxValueBytes = 16 * 1024;
 
-    /// <summary>The largest number of bytes in the keys and values of a transaction together.</summary>
+    /// <summary>The largest size of a transaction: its keys in UTF-8, its values, and <see cref="Overhead"/> for each key.</summary>
+    /// <remarks>
+    /// The overhead must count, because a transaction has to fit into one command of a state machine, and into one answer to a watch. All
+    /// voters apply this check to the log, so a change needs a new version of the state machine.
+    /// </remarks>
     public const int MaxCommandBytes = 30 * 1024;
 
-    // What a key or a value takes in a message beside its own bytes, at most.
+    /// <summary>What a read, a write or a removal takes in a message beside its key and value, at most.</summary>
     private const int Overhead = 24;
 
     /// <summary>Throws if a key is invalid.</summary>
@@ -72,6 +76,11 @@ internal static class MapLimits
         }
 
         if (size > MaxCommandBytes)
-            throw new ArgumentException($"The transaction takes {size} bytes. The limit is {MaxCommandBytes}.", nameof(writes));
+        {
+            var count = read.Count + written.Count;
+            throw new ArgumentException($"The transaction takes {size} bytes, and the limit is {MaxCommandBytes}. Its keys and values have "
+                + $"{size - count * Overhead} bytes, and each of its {count} reads, writes and removals adds {Overhead}. "
+                + "Split it into smaller transactions.", nameof(writes));
+        }
     }
 }

@@ -57,6 +57,22 @@ public sealed class BadInputSpec(AllMaps shared)
         Assert.Equal(16 * 1024, (await shared[1, "paxos"].GetAsync(longest, timeout: Patience)).Value.Length);
     }
 
+    [Theory]
+    [InlineData("paxos")]
+    [InlineData("master-slave")]
+    public async Task A_transaction_should_count_its_keys_its_values_and_24_bytes_for_each_key(string strategy)
+    {
+        // A key takes 8 bytes in UTF-8.
+        var writes = Enumerable.Range(1000, 640).Select(i => new KeyValue($"\u20ac/{i}", new byte[16])).ToList();
+        var map = shared[0, strategy];
+        Assert.True((await map.TransactAsync([], writes, Patience)).IsWritten);
+
+        writes[0] = writes[0] with { Value = new byte[17] };
+        var refused = await Assert.ThrowsAsync<ArgumentException>(() => map.TransactAsync([], writes));
+
+        Assert.Matches("30721 bytes.*keys and values have 15361 bytes.*each of its 640 .* adds 24. Split it", refused.Message);
+    }
+
     [Fact(DisplayName = "An operation that a strategy does not support should be rejected with the reason")]
     public async Task What_is_not_offered_should_be_refused()
     {
