@@ -17,7 +17,13 @@ internal abstract record Query(ClientId Client, long Id, bool IsLinearizable) : 
     /// </summary>
     public bool MayWait { get; init; }
 
-    public override bool IsSound => base.IsSound && Command.IsInRange(Id) && Command.IsInRange(AtLeast.Value);
+    /// <summary>
+    /// For a query on behalf of watches: the number of the client's feed; 0 for any other. It does not count towards the client's limit of
+    /// queries. A node holds one query of a feed, and answers it when a later one arrives. A node of 1.0 ignores the number.
+    /// </summary>
+    public long Feed { get; init; }
+
+    public override bool IsSound => base.IsSound && Command.IsInRange(Id) && Command.IsInRange(AtLeast.Value) && Command.IsInRange(Feed);
 }
 
 /// <summary>

@@ -70,7 +70,7 @@ public interface IReplicatedMap
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The values may still be written.</param>
     /// <exception cref="ArgumentException">A key, value or version is invalid, a key occurs twice, or the transaction takes more than
-    /// 30 KiB.</exception>
+    /// 30 KiB. Its keys count in UTF-8, with 24 further bytes for each read, write and removal.</exception>
     /// <exception cref="NotSupportedException">The strategy has no transactions.</exception>
     /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is written.</exception>
@@ -107,7 +107,7 @@ public interface IReplicatedMap
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The change may still happen.</param>
     /// <exception cref="ArgumentException">A key, value or version is invalid, a key occurs twice, or the transaction takes more than
-    /// 30 KiB.</exception>
+    /// 30 KiB. Its keys count in UTF-8, with 24 further bytes for each read, write and removal.</exception>
     /// <exception cref="NotSupportedException">The strategy has no transactions.</exception>
     /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
@@ -154,7 +154,8 @@ public interface IReplicatedMap
     /// <summary>Reads one page of the keys that begin with a prefix. The map may change between two pages.</summary>
     /// <param name="prefix">The prefix; empty for all keys.</param>
     /// <param name="after">Only keys after this one: <see cref="MapPage{T}.Next"/> of the page before; null for the first page.</param>
-    /// <param name="count">The maximum number of entries. A page also ends at 30 KiB.</param>
+    /// <param name="count">The maximum number of entries. A page also ends at 30 KiB, of which an entry takes 20 bytes beyond
+    /// its key and value, and an ephemeral one 30.</param>
     /// <param name="consistency">How old the page may be. The default is <see cref="Consistency.Linearizable"/>: up to date.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -168,10 +169,10 @@ public interface IReplicatedMap
     /// Reports each change of a key once, in order, or reports <see cref="MapChangeKind.Missed"/>. It waits while the cluster is
     /// unavailable, and ends only when it is cancelled.
     /// </summary>
-    /// <remarks>Waits at a member for changes. If it cannot, it polls every <c>akka.consensus.client.observe-interval</c>.</remarks>
+    /// <remarks>A process's watches of a map with the same consistency share one query, which waits at a node for a change.</remarks>
     /// <param name="key">The key.</param>
     /// <param name="after">Only changes after this version of the map; null to begin now, with <see cref="MapChangeKind.Started"/>.</param>
-    /// <param name="consistency">The consistency of each poll. A weaker one takes load off the leader, but may report changes
+    /// <param name="consistency">The consistency of the query. A weaker one takes load off the leader, but may report changes
     /// later.</param>
     /// <param name="cancellationToken">Stops the watch.</param>
     /// <exception cref="ArgumentException">The key or the version is invalid.</exception>
@@ -182,7 +183,7 @@ public interface IReplicatedMap
     /// <summary>Like <see cref="WatchAsync"/>, for all keys that begin with a prefix.</summary>
     /// <param name="prefix">The prefix; empty for all keys.</param>
     /// <param name="after">Only changes after this version of the map; null to begin now, with <see cref="MapChangeKind.Started"/>.</param>
-    /// <param name="consistency">The consistency of each poll. A weaker one takes load off the leader, but may report changes
+    /// <param name="consistency">The consistency of the query. A weaker one takes load off the leader, but may report changes
     /// later.</param>
     /// <param name="cancellationToken">Stops the watch.</param>
     /// <exception cref="ArgumentException">The prefix or the version is invalid.</exception>

@@ -11,8 +11,9 @@ public sealed partial class TypedMap<T>
 
     /// <summary>Reports all keys with a prefix and their values, and again after each change. Each report is immutable.</summary>
     /// <remarks>
-    /// More than 30 KiB are read in pages, so the first reports may show only a part of a concurrent transaction. A key is left out while
-    /// its value cannot be deserialized: see <see cref="OnUnreadableValue"/>.
+    /// More than 30 KiB are read in pages, so the first reports may show only a part of a concurrent transaction. While a key's value
+    /// cannot be deserialized, the key keeps the last value that this mirror could read. Without one, it is left out. See
+    /// <see cref="OnUnreadableValue"/>.
     /// </remarks>
     /// <param name="prefix">The prefix; empty for all keys.</param>
     /// <param name="cancellationToken">Stops the reports. An outage only delays them.</param>
@@ -44,27 +45,32 @@ public sealed partial class TypedMap<T>
             }
             catch (Exception failure) when (report is not null && !ProcessFailure.Is(failure))
             {
-                // Its former value is outdated, and a new mirror would not have it.
-                entries.Remove(entry.Key);
+                // The former value stays, so that a mistyped write does not act as a removal.
                 report(entry.Key, failure);
             }
         }
 
         async Task ReadAllAsync()
         {
-            entries.Clear();
+            var absent = entries.Keys.ToHashSet(StringComparer.Ordinal);
             pages.Clear();
             do
             {
                 var after = pages.LastOrDefault().LastKey;
-                var page = await RetryAsync(() => map.ListAsync(prefix, after, cancellationToken: cancellationToken), cancellationToken)
-                    .ConfigureAwait(false);
+                var page = await RetryAsync(() => ListAfterAsync(after), cancellationToken).ConfigureAwait(false);
                 foreach (var entry in page.Entries)
                     Set(entry);
+                absent.ExceptWith(page.Entries.Select(entry => entry.Key));
                 pages.Add((page.Next, page.Version));
             }
             while (pages[^1].LastKey is not null);
+
+            entries.RemoveRange(absent);
         }
+
+        Task<MapPage<ReadOnlyMemory<byte>>> ListAfterAsync(string? after) => map is Paxos.PaxosMap ours
+            ? ours.ListForMirrorAsync(prefix, after, cancellationToken)
+            : map.ListAsync(prefix, after, cancellationToken: cancellationToken);
     }
 
     /// <summary>Writes an ephemeral key, and writes it again whenever it is removed, as after the loss of a session.</summary>

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Replication;
 /// <remarks>
 /// A write throws an <see cref="ArgumentException"/> and stores nothing if JSON would not read the value back as it is.
 /// If a value cannot be deserialized, a read or a watch throws the serializer's exception, with the map, the key and the version in its
-/// message. <see cref="Exception.Data"/> has them as <c>Map</c>, <c>Key</c> and <c>Version</c>. A mirror leaves the key out instead.
+/// message. <see cref="Exception.Data"/> has them as <c>Map</c>, <c>Key</c> and <c>Version</c>. A mirror ignores the value instead.
 /// </remarks>
 /// <typeparam name="T">The type of the values.</typeparam>
 /// <param name="map">The map.</param>
@@ -20,7 +20,7 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
 
     /// <summary>
-    /// Called with the key and the exception when <see cref="MirrorAsync"/> leaves out a value that it cannot deserialize. If this throws,
+    /// Called with the key and the exception when <see cref="MirrorAsync"/> ignores a value that it cannot deserialize. If this throws,
     /// the mirror ends. If it is null, the mirror logs a warning. A mirror of another implementation of <see cref="IReplicatedMap"/> has no
     /// log, and ends with the exception instead.
     /// </summary>

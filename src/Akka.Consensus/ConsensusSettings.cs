@@ -203,7 +203,7 @@ internal sealed class ConsensusSettings
     /// <summary>How long a process that shuts down waits for the cluster to close its session.</summary>
     public TimeSpan LeaveTimeout { get; }
 
-    /// <summary>How often an observer of an election polls for changes.</summary>
+    /// <summary>How soon the query of watches or observers is repeated if it got no answer, or cannot wait at a member.</summary>
     public TimeSpan ObserveInterval { get; }
 
     /// <summary>How often the client checks its clock.</summary>

@@ -84,11 +84,11 @@ internal static class MapKeyCommands
         Array.ForEach(arguments, command.Add);
         Array.ForEach([.. options, json], command.Add);
         var access = AccessOptions.Of(command);
-        command.SetAction(parsed => ClusterQuery.AskAsync(access.From(parsed), async (connection, stop) =>
+        command.SetAction(parsed => ClusterQuery.AskAsync(access.From(parsed), async (IReplicatedLocks locks, CancellationToken stop) =>
         {
             var settings = new MapSettings(parsed.GetRequiredValue(name), Strategies.Paxos, ReadFrom: "", BackupInterval: default);
-            var machines = (ReplicatedStateMachines)ReplicatedStateMachines.Get(connection.System);
-            var map = new PaxosMap(machines, settings, Consensus.Get(connection.System).Settings);
+            var session = ((ReplicatedLocks)locks).Client;
+            var map = new PaxosMap(new ReplicatedStateMachines(session, session.Settings.RequestTimeout, version: 1), settings, near: null);
             try
             {
                 return await run(parsed, map, parsed.GetValue(json), stop);

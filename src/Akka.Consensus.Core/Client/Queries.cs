@@ -109,9 +109,9 @@ internal sealed class Queries(ClientSettings settings)
         return again;
     }
 
-    private static bool MayWait(IMessage message) => message is Query { MayWait: true };
+    private static bool IsOfFeed(IMessage message) => message is Query { Feed: > 0 };
 
-    // Queries that may wait do not count. Their caller has a limit for them, beyond which it polls.
+    // The queries of watches do not count. Their caller sends only a few at a time.
     private bool HasRoomFor(IMessage message) =>
-        _pending.Count < settings.MaxQueries || MayWait(message) || _pending.Values.Count(p => !MayWait(p.Message)) < settings.MaxQueries;
+        _pending.Count < settings.MaxQueries || IsOfFeed(message) || _pending.Values.Count(p => !IsOfFeed(p.Message)) < settings.MaxQueries;
 }

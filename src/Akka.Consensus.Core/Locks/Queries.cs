@@ -30,6 +30,9 @@ internal sealed record QueueQuery(ClientId Client, long Id, string Name, bool Is
 internal sealed record EventQuery(ClientId Client, long Id, EventPosition? After, string? Name, bool IsLinearizable)
     : Query(Client, Id, IsLinearizable)
 {
+    /// <summary>Only events whose lock this <see cref="NameFilter"/> passes; null for all. A node of 1.0 ignores it.</summary>
+    public Value? Filter { get; init; }
+
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name))
         && (After is not { } after || Command.IsInRange(after.Index.Value) && Command.IsInRange(after.Part));
 }

@@ -56,7 +56,8 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
         var (page, bytes, looked, upTo) = (new List<LockEvent>(), 0, 0, from);
         foreach (var happened in history.After(from))
         {
-            var isMeant = query.Name is null || happened.Name == query.Name;
+            var isMeant = (query.Name is null || happened.Name == query.Name)
+                && (query.Filter is null || NameFilter.Passes(query.Filter.Bytes.Span, happened.Name));
             bytes += isMeant ? happened.Size : 0;
             if (looked++ == limits.MaxScanned || (isMeant && page.Count > 0 && bytes > _pageBytes))
                 return new EventQueryAnswer(query.Id, history.Since, upTo, page, IsComplete: false);

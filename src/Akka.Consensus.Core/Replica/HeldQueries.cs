@@ -8,8 +8,8 @@ namespace Akka.Consensus.Core.Replica;
 /// The replica polls on the client's behalf when the log grows. Each empty answer gives the query that continues after it, so changes of
 /// other keys do not push a watch out of the history. The client gets one of these ordinary answers. So a late check, or a dropped query,
 /// can delay a change but cannot lose it.
-/// <para>A node holds no query without a leader, and ends all waits when the leader changes. A client that gets an
-/// empty answer immediately polls.</para>
+/// <para>A node holds no query without a leader, and ends all waits when the leader changes. A client that gets an empty answer
+/// immediately asks again after a pause.</para>
 /// </remarks>
 internal sealed class HeldQueries(GroupSettings settings)
 {
@@ -20,7 +20,8 @@ internal sealed class HeldQueries(GroupSettings settings)
     private static readonly TimeSpan TimePerCheck = TimeSpan.FromMicroseconds(50);
     private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(10);
 
-    private readonly Dictionary<(ClientId Client, long Id), Held> _held = [];
+    // One for each feed. A client of 1.0 has no feeds, and one query for each watch.
+    private readonly Dictionary<(ClientId Client, long Feed, long Id), Held> _held = [];
     private LogIndex _checkedUpTo;
     private TimeSpan _usedUntil = TimeSpan.MinValue;
     private TimeSpan _confirmAt = TimeSpan.MinValue;
@@ -28,12 +29,24 @@ internal sealed class HeldQueries(GroupSettings settings)
     /// <summary>Whether a query may have to be checked against the log up to an index.</summary>
     public bool IsBehind(LogIndex applied) => _held.Count > 0 && _checkedUpTo < applied;
 
-    /// <summary>Takes a client's query.</summary>
+    /// <summary>
+    /// Answers the held query of a feed that has sent a later one. So the client learns how far the node has checked, and a feed whose
+    /// watches come and go leaves no queries behind.
+    /// </summary>
+    public void Supersede(Query query, Effects effects)
+    {
+        if (query.Feed > 0 && _held.TryGetValue(KeyOf(query), out var held) && held.First.Id < query.Id)
+            End(held, held.Empty, effects);
+    }
+
+    /// <summary>Takes a client's query that may wait, after <see cref="Supersede"/>.</summary>
     /// <returns>The query to put to the state machine; null if it is here already. Beyond the limit, it may not wait.</returns>
     public Query? Admit(TimeSpan now, Query query, Effects effects)
     {
-        if (_held.TryGetValue((query.Client, query.Id), out var known))
+        if (_held.TryGetValue(KeyOf(query), out var known))
         {
+            if (known.First.Id != query.Id)
+                return query with { MayWait = false };
             if (known.Empty is not null)
                 Confirm(query, effects);
             return null;
@@ -41,7 +54,7 @@ internal sealed class HeldQueries(GroupSettings settings)
 
         if (_held.Count >= settings.MaxWatches)
             return query with { MayWait = false };
-        _held.Add((query.Client, query.Id), new Held(query, now + HoldTime) { Current = query });
+        _held.Add(KeyOf(query), new Held(query, now + HoldTime) { Current = query });
         return query;
     }
 
@@ -135,16 +148,18 @@ internal sealed class HeldQueries(GroupSettings settings)
             End(held, held.Empty, effects);
     }
 
+    private static (ClientId, long, long) KeyOf(Query query) => (query.Client, query.Feed, query.Feed > 0 ? 0 : query.Id);
+
     private static void Confirm(Query query, Effects effects) =>
         effects.Send(RoleAddress.Client(query.Client), new QueriesHeld([query.Id]));
 
     // A job may return after its wait has ended, and after a resend has begun another.
     private Held? Find(Query query) =>
-        _held.TryGetValue((query.Client, query.Id), out var held) && ReferenceEquals(held.Current, query) ? held : null;
+        _held.TryGetValue(KeyOf(query), out var held) && ReferenceEquals(held.Current, query) ? held : null;
 
     private void End(Held held, ReplicaAnswer? answer, Effects effects)
     {
-        _held.Remove((held.First.Client, held.First.Id));
+        _held.Remove(KeyOf(held.First));
         if (answer is not null)
             effects.Send(RoleAddress.Client(held.First.Client), answer);
     }

@@ -194,6 +194,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         while (_answerBudget > 0 && _due.TryDequeue(out var next))
         {
             _answerBudget--;
+            if (next.Asked is Query later)
+                _held.Supersede(later, effects);
             if (next.Asked is not Query { MayWait: true } query)
                 state.Answer(now, Applied, next.Asked, effects);
             else if (_held.Admit(now, query, effects) is { } admitted)

@@ -80,7 +80,8 @@ internal sealed class MapStateMachine
                 answer.Page = _history.After(asked.AfterVersion, _position, key => key == asked.Key);
                 break;
             case QueryKind.ChangesOfPrefix:
-                answer.Page = _history.After(asked.AfterVersion, _position, key => key.StartsWith(asked.Key, StringComparison.Ordinal));
+                answer.Page = _history.After(asked.AfterVersion, _position,
+                    key => key.StartsWith(asked.Key, StringComparison.Ordinal) && NameFilter.Passes(asked.Filter.Span, key));
                 break;
             default:
                 throw new ArgumentException($"a query of the kind {asked.Kind} is unknown", nameof(query));

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Feeds;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
@@ -7,8 +8,12 @@ using Google.Protobuf;
 namespace Akka.Consensus.Replication.Paxos;
 
 /// <summary>A map that the replicated log keeps: each write is a command of the log.</summary>
-internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings settings, ConsensusSettings consensus)
-    : ReplicatedMap(settings, consensus.RequestTimeout, Offered)
+/// <remarks>Its watches share their queries, so a process should have one instance for each map.</remarks>
+/// <param name="machines">The state machines of the process's session.</param>
+/// <param name="settings">The settings of the map.</param>
+/// <param name="near">The node whose copy is read first if any copy will do; null for no preference.</param>
+internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings settings, NodeId? near)
+    : ReplicatedMap(settings, machines.Session.Settings.RequestTimeout, Offered)
 {
     private static readonly Guarantees Offered = new()
     {
@@ -24,7 +29,6 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
     private readonly ReplicatedStateMachines _machines = machines;
     private readonly string _machine = StateMachineSetup.NameOfMap(settings.Name);
     private readonly LogLimit _unreadable = new(machines.Session.Log);
-    private readonly NodeId? _near = settings.Nearest(consensus);
 
     public override CausalToken Seen => _machines.Seen;
 
@@ -32,6 +36,8 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
 
     /// <summary>For the commands and queries that a voter of the first version would misread.</summary>
     private IReplicatedStateMachines Complete => ((IReplicatedStateMachines)_machines).WithVersion(MapStateMachine.CompleteVersion);
+
+    private Watcher Watcher => LazyInitializer.EnsureInitialized(ref field, () => new(AskForWatchAsync, new FeedClient(_machines.Session)));
 
     public override Task<WriteResult> PutEphemeralAsync(string key, ReadOnlyMemory<byte> value, long? expected = null,
         TimeSpan? timeout = null, CancellationToken cancellationToken = default)
@@ -59,32 +65,34 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         MapLimits.CheckPrefix(prefix, nameof(prefix));
         MapLimits.CheckPrefix(after ?? "", nameof(after));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
-        var query = new MapQuery { Kind = MapQuery.Types.Kind.List, Key = prefix, AfterKey = after ?? "", Count = count };
-        var answer = await QueryAsync(Complete, query, consistency, timeout, cancellationToken).ConfigureAwait(false);
-        var entries = answer.Page.Entries;
-        return new([.. entries.Select(e => new MapEntry<ReadOnlyMemory<byte>>(e.Key, e.Value.Memory, e.Version))], answer.Position,
-            answer.Page.IsLast ? null : entries[^1].Key);
+        return PageOf(await QueryAsync(Complete, ListOf(prefix, after, count), consistency, timeout, cancellationToken)
+            .ConfigureAwait(false));
     }
+
+    /// <summary>Lists for a mirror. However many mirrors begin at the same time, they take no slots of ordinary reads.</summary>
+    public async Task<MapPage<ReadOnlyMemory<byte>>> ListForMirrorAsync(string prefix, string? after,
+        CancellationToken cancellationToken) =>
+        PageOf(await Watcher.AskInTurnAsync(ListOf(prefix, after, int.MaxValue), cancellationToken).ConfigureAwait(false));
 
     public override IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null,
         Consistency consistency = default, CancellationToken cancellationToken = default)
     {
         MapLimits.CheckKey(key, nameof(key));
-        return Watch(MapQuery.Types.Kind.ChangesOfKey, key, after, consistency, cancellationToken);
+        return Watch(new Topic(key, IsPrefix: false), after, consistency, cancellationToken);
     }
 
     public override IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchPrefixAsync(string prefix, long? after = null,
         Consistency consistency = default, CancellationToken cancellationToken = default)
     {
         MapLimits.CheckPrefix(prefix, nameof(prefix));
-        return Watch(MapQuery.Types.Kind.ChangesOfPrefix, prefix, after, consistency, cancellationToken);
+        return Watch(new Topic(prefix, IsPrefix: true), after, consistency, cancellationToken);
     }
 
-    /// <summary>Reports a value that a mirror has left out.</summary>
+    /// <summary>Reports a value that a mirror has ignored.</summary>
     public void LogUnreadable(string key, Exception failure)
     {
         if (_unreadable.TryPass("value that cannot be read", key, subjects: $"keys of the map '{Name}'"))
-            _machines.Session.Log.Warning("A mirror of the map '{0}' leaves out the key '{1}'. {2}", Name, key, failure.Message);
+            _machines.Session.Log.Warning("A mirror of the map '{0}' ignores the value of the key '{1}'. {2}", Name, key, failure.Message);
     }
 
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
@@ -110,8 +118,8 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
     {
         var query = new MapQuery { Key = key }.ToByteArray();
         var floor = consistency.AtLeast(Seen.Index);
-        if (_near is { } near && !consistency.IsLinearizable
-            && await TryReadAsync(near, query, floor, limit, cancellationToken).ConfigureAwait(false) is { } own)
+        if (near is { } copy && !consistency.IsLinearizable
+            && await TryReadAsync(copy, query, floor, limit, cancellationToken).ConfigureAwait(false) is { } own)
         {
             return own;
         }
@@ -124,7 +132,8 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
     private async Task<MapAnswer?> TryReadAsync(NodeId copy, ReadOnlyMemory<byte> query, LogIndex floor, TimeSpan limit,
         CancellationToken cancellationToken)
     {
-        var patience = limit < consensus.Client.RetryInterval ? limit : consensus.Client.RetryInterval;
+        var retry = _machines.Session.Settings.Core.RetryInterval;
+        var patience = limit < retry ? limit : retry;
         try
         {
             var (answer, applied) = await _machines.QueryAsync(_machine, query, copy, patience, cancellationToken).ConfigureAwait(false);
@@ -140,25 +149,36 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         }
     }
 
-    private IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> Watch(MapQuery.Types.Kind kind, string key, long? after,
-        Consistency consistency, CancellationToken cancellationToken)
+    private IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> Watch(Topic topic, long? after, Consistency consistency,
+        CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(after ?? 0, nameof(after));
-        var waiting = new ReplicatedStateMachines(_machines.Session, consensus.RequestTimeout, MapStateMachine.CompleteVersion)
+        return Watcher.RunAsync(topic, after, consistency, cancellationToken);
+    }
+
+    private Task<MapAnswer> AskForWatchAsync(MapQuery query, Consistency consistency, long feed, bool mayWait,
+        CancellationToken cancellationToken)
+    {
+        var session = _machines.Session;
+        var target = new ReplicatedStateMachines(session, session.Settings.RequestTimeout, MapStateMachine.CompleteVersion)
         {
-            MayWait = true,
+            Feed = feed,
+            MayWait = mayWait,
         };
-        var watcher = new Watcher(
-            (version, level, token) =>
-                QueryAsync(waiting, new MapQuery { Kind = kind, Key = key, AfterVersion = version }, level, null, token),
-            _machines.Session.Epoch, consistency, consensus.ObserveInterval, Runtime);
-        return watcher.RunAsync(after, cancellationToken);
+        return QueryAsync(target, query, consistency, timeout: null, cancellationToken);
     }
 
     private async Task<MapAnswer> QueryAsync(IReplicatedStateMachines target, MapQuery query, Consistency consistency, TimeSpan? timeout,
         CancellationToken cancellationToken) => Parse(await AskAsync(
             () => target.QueryAsync(_machine, query.ToByteArray(), consistency, LimitOf(timeout), cancellationToken))
             .ConfigureAwait(false));
+
+    private static MapQuery ListOf(string prefix, string? after, int count) =>
+        new() { Kind = MapQuery.Types.Kind.List, Key = prefix, AfterKey = after ?? "", Count = count };
+
+    private static MapPage<ReadOnlyMemory<byte>> PageOf(MapAnswer answer) =>
+        new([.. answer.Page.Entries.Select(e => new MapEntry<ReadOnlyMemory<byte>>(e.Key, e.Value.Memory, e.Version))], answer.Position,
+            answer.Page.IsLast ? null : answer.Page.Entries[^1].Key);
 
     private static MapAnswer Parse(ReadOnlyMemory<byte> answer) => MapAnswer.Parser.ParseFrom(answer.Span);
 

@@ -1,80 +1,112 @@
 using System.Runtime.CompilerServices;
+using Akka.Consensus.Feeds;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.Wire;
+using Google.Protobuf;
 
 namespace Akka.Consensus.Replication.Paxos;
 
-/// <summary>Follows keys through the <see cref="History"/> of a map. All voters have the same one, so any may answer.</summary>
-/// <param name="changesAfter">Asks for the changes after a version, at a level of consistency. The member may wait for one.</param>
-/// <param name="epoch">The group's epoch. After a restore from a backup it is another one, and versions are given again.</param>
-/// <param name="consistency">The level of each query.</param>
-/// <param name="interval">The shortest time between two queries when there are no new changes, or no answer.</param>
-/// <param name="runtime">Has the timers.</param>
-internal sealed class Watcher(Func<long, Consistency, CancellationToken, Task<MapAnswer>> changesAfter, Func<int> epoch,
-    Consistency consistency, TimeSpan interval, ClientRuntime runtime)
+/// <summary>
+/// Runs a process's watches of a map. They follow its <see cref="History"/>, which all voters have alike, so any may answer. Thread-safe.
+/// </summary>
+internal sealed class Watcher
 {
-    public async IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> RunAsync(long? after,
+    private readonly Ask _ask;
+    private readonly FeedClient _client;
+    private readonly SharedFeeds<long, Entry> _feeds;
+
+    public Watcher(Ask ask, FeedClient client) => (_ask, _client, _feeds) = (ask, client, new(ReadForFeedAsync, client));
+
+    /// <summary>Sends a query to the map. For the third and fourth parameter, see <see cref="Core.Query"/>.</summary>
+    public delegate Task<MapAnswer> Ask(MapQuery query, Consistency consistency, long feed, bool mayWait, CancellationToken token);
+
+    public async IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> RunAsync(Topic topic, long? after, Consistency consistency,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // Only an answer tells a new client the epoch.
-        var present = (await AskAsync(long.MaxValue, cancellationToken).ConfigureAwait(false)).Position;
-        var (known, position) = (epoch(), after ?? present);
+        using var follower = _feeds.Follow(topic, consistency);
+        var (present, epoch) = await follower.JoinAsync(cancellationToken).ConfigureAwait(false);
+        var position = after ?? present;
         if (after is null)
             yield return new(MapChangeKind.Started, position, [], []);
         while (true)
         {
-            var pollAt = runtime.Now + interval;
-            var answer = await AskAsync(position, cancellationToken).ConfigureAwait(false);
-            if (epoch() is var now && now != known)
+            var page = await follower.NextAsync(position, cancellationToken).ConfigureAwait(false);
+            var own = page is null ? await CatchUpAsync(topic, position, consistency, cancellationToken).ConfigureAwait(false) : null;
+            if (epoch != _client.Epoch())
             {
                 // The answer may still be the former group's.
-                (known, position) = (now, (await AskAsync(long.MaxValue, cancellationToken).ConfigureAwait(false)).Position);
+                (position, epoch) = await follower.JoinAsync(cancellationToken).ConfigureAwait(false);
                 yield return new(MapChangeKind.Missed, position, [], []);
+                continue;
             }
-            else if (answer.Page is not { } page || answer.Position < position)
-            {
-                position = answer.Position;
-                yield return new(MapChangeKind.Missed, position, [], []);
-            }
-            else
-            {
-                foreach (var version in page.Entries.GroupBy(e => e.Version))
-                    yield return ChangeOf(version);
-                position = page.UpTo;
 
-                // A member that does not hold the query answers immediately. Then this is a poll.
-                if (page is { IsLast: true, Entries.Count: 0 } && runtime.Now < pollAt)
-                    await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
+            page ??= PageOf(own!, position);
+            if (page is null)
+            {
+                position = own!.Position;
+                yield return new(MapChangeKind.Missed, position, [], []);
+                continue;
             }
+
+            foreach (var version in page.Changes.GroupBy(change => change.Position, change => change.Content))
+                yield return ChangeOf(version);
+            position = page.UpTo;
         }
     }
+
+    /// <summary>Sends another query on behalf of a watch. It waits for its turn, and takes no slot of an ordinary read.</summary>
+    public Task<MapAnswer> AskInTurnAsync(MapQuery query, CancellationToken cancellationToken) => _client.InTurnAsync(
+        () => _ask(query, Consistency.Linearizable, _client.OwnReads, mayWait: false, cancellationToken), cancellationToken);
 
     private static MapChange<ReadOnlyMemory<byte>> ChangeOf(IGrouping<long, Entry> version) => new(MapChangeKind.Changed, version.Key,
         [.. version.Where(e => !e.IsRemoved).Select(e => new MapEntry<ReadOnlyMemory<byte>>(e.Key, e.Value.Memory, e.Version))],
         [.. version.Where(e => e.IsRemoved).Select(e => e.Key)]);
 
-    /// <summary>Repeats a query until it is answered.</summary>
-    /// <param name="after">The version; <see cref="long.MaxValue"/> to learn only the map's position.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    private async Task<MapAnswer> AskAsync(long after, CancellationToken cancellationToken)
+    /// <summary>The changes in an answer; null if they are forgotten, or the map lacks the version.</summary>
+    private static FeedPage<long, Entry>? PageOf(MapAnswer answer, long after) => answer.Page is not { } page || answer.Position < after
+        ? null
+        : new([.. page.Entries.Select(e => new Change<long, Entry>(e.Version, e.Key, Sizes.Of(e), e))], page.UpTo, page.IsLast);
+
+    /// <summary>Reads one page for a single watch, and repeats the query until it is answered.</summary>
+    private async Task<MapAnswer> CatchUpAsync(Topic topic, long after, Consistency consistency, CancellationToken cancellationToken)
     {
+        var query = new FeedQuery<long>(after, new Selection(topic), consistency, _client.OwnReads, MayWait: false);
         while (true)
         {
-            cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                // A voter that lacks the version may only lag. If the leader lacks it too, it is not a version of this map.
-                var answer = await changesAfter(after, consistency, cancellationToken).ConfigureAwait(false);
-                return answer.Position >= after || after == long.MaxValue || consistency.IsLinearizable
-                    ? answer
-                    : await changesAfter(after, Consistency.Linearizable, cancellationToken).ConfigureAwait(false);
+                return await _client.InTurnAsync(() => AskAsync(query, cancellationToken), cancellationToken).ConfigureAwait(false);
             }
             catch (Exception unanswered) when (unanswered is ConsensusUnavailableException or ConsensusOverloadedException)
             {
                 // the cluster may answer soon
             }
 
-            await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
+            await _client.Runtime.DelayAsync(_client.Interval, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async Task<FeedPage<long, Entry>?> ReadForFeedAsync(FeedQuery<long> asked, CancellationToken cancellationToken)
+    {
+        var answer = await AskAsync(asked, cancellationToken).ConfigureAwait(false);
+        return asked.After is { } after ? PageOf(answer, after) : new([], answer.Position, IsComplete: true);
+    }
+
+    private async Task<MapAnswer> AskAsync(FeedQuery<long> asked, CancellationToken cancellationToken)
+    {
+        var (topic, filter) = asked.Selection;
+        var query = new MapQuery
+        {
+            Kind = topic.IsPrefix ? MapQuery.Types.Kind.ChangesOfPrefix : MapQuery.Types.Kind.ChangesOfKey,
+            Key = topic.Name,
+            Filter = filter is null ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(filter.Bytes),
+            AfterVersion = asked.After ?? long.MaxValue,
+        };
+        var answer = await _ask(query, asked.Consistency, asked.Feed, asked.MayWait, cancellationToken).ConfigureAwait(false);
+
+        // A voter that lacks the version may only lag. If the leader lacks it too, it is not a version of this map.
+        return answer.Position < asked.After && !asked.Consistency.IsLinearizable
+            ? await _ask(query, Consistency.Linearizable, asked.Feed, asked.MayWait, cancellationToken).ConfigureAwait(false)
+            : answer;
     }
 }

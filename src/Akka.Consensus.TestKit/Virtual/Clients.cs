@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Consensus.Client;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Replication;
@@ -9,6 +10,7 @@ namespace Akka.Consensus.TestKit.Virtual;
 internal sealed class Clients
 {
     private readonly SimulationRun _run;
+    private readonly Dictionary<string, PaxosMap> _maps = [];
 
     public Clients(SimulationRun run, Life life)
     {
@@ -43,7 +45,7 @@ internal sealed class Clients
 
     /// <exception cref="ArgumentException">No map of that name has the strategy paxos.</exception>
     public IReplicatedMap Map(string name) => _run.Settings.Maps.FirstOrDefault(m => m.Name == name) is { Strategy: Strategies.Paxos } map
-        ? new PaxosMap(StateMachines, map, _run.Settings.Consensus)
+        ? CollectionsMarshal.GetValueRefOrAddDefault(_maps, name, out _) ??= new(StateMachines, map, map.Nearest(_run.Settings.Consensus))
         : throw new ArgumentException($"Add \"akka.consensus.maps.{name}.strategy = paxos\" to "
             + $"{nameof(SimulationOptions)}.{nameof(SimulationOptions.Hocon)}. "
             + $"The other strategies need a {nameof(ConsensusTestCluster)}.", nameof(name));

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Names;
@@ -28,45 +27,14 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         // Each enumeration has its own observer.
-        await foreach (var change in new Observer(new Log(_lock, consistency, locks),
-            locks.Client.Settings.ObserveInterval, Runtime).RunAsync(cancellationToken).ConfigureAwait(false))
+        using var log = new ElectionLog(_lock, consistency, locks.Client, locks.ElectionFeeds);
+        var observer = new Observer(log, locks.Client.Settings.ObserveInterval, Runtime);
+        await foreach (var change in observer.RunAsync(cancellationToken).ConfigureAwait(false))
             yield return change;
     }
 
-    public Task<ElectedLeader?> GetLeaderAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        LeaderAsync(locks, _lock, timeout, cancellationToken);
-
-    private static async Task<ElectedLeader?> LeaderAsync(ReplicatedLocks locks, string lockName, TimeSpan? timeout,
-        CancellationToken cancellationToken) =>
-        await locks.ListAsync(lockName, Consistency.Linearizable, timeout, cancellationToken).ConfigureAwait(false) is [var held]
+    public async Task<ElectedLeader?> GetLeaderAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        await locks.ListAsync(_lock, Consistency.Linearizable, timeout, cancellationToken).ConfigureAwait(false) is [var held]
             ? new ElectedLeader(held.Token, held.Value ?? "")
             : null;
-
-    /// <summary>Reads the events of the election's lock.</summary>
-    private sealed class Log(string lockName, Consistency consistency, ReplicatedLocks locks) : IElectionLog
-    {
-        /// <summary>
-        /// The timeout for each of several nodes that are asked concurrently. A node that is down must not delay the others.
-        /// </summary>
-        private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
-
-        public int Epoch => locks.Client.Epoch();
-
-        public Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken) =>
-            locks.ListEventsAsync(after, lockName, isNewest
-                ? Consistency.Linearizable : consistency, only: null, timeout: null, cancellationToken);
-
-        public Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken) =>
-            locks.ListEventsAsync(after, lockName, consistency, only: null, timeout: null, cancellationToken, mayWait: true);
-
-        public async Task<IReadOnlyList<Func<Task<EventPage>>>> OthersAsync(EventPosition after, CancellationToken cancellationToken)
-        {
-            var status = await locks.GetStatusAsync(timeout: null, cancellationToken).ConfigureAwait(false);
-            return [.. status.Members.Select(m => (Func<Task<EventPage>>)(() =>
-                locks.ListEventsAsync(after, lockName, Consistency.Eventual, new NodeId(m.Id), Limit, cancellationToken)))];
-        }
-
-        public Task<ElectedLeader?> LeaderAsync(CancellationToken cancellationToken) =>
-            Election.LeaderAsync(locks, lockName, timeout: null, cancellationToken);
-    }
 }

@@ -31,7 +31,7 @@ public interface IElection
     /// not answer, the sequence waits. Changes that occur while the caller is slow or disconnected follow later. If no node remembers all
     /// of them, the sequence contains <see cref="LeaderChangeKind.Missed"/>.
     /// </summary>
-    /// <remarks>Waits at a member for changes. If it cannot, it polls every <c>akka.consensus.client.observe-interval</c>.</remarks>
+    /// <remarks>All observers of a process with the same consistency share one query, which waits at a node for a change.</remarks>
     /// <param name="consistency">Each linearizable read costs one round to a quorum, which concurrent reads share. With weaker reads, a
     /// node that is partitioned from the others may report no changes until the partition ends.</param>
     /// <param name="cancellationToken">Stops the sequence.</param>

@@ -12,13 +12,16 @@ internal interface IElectionLog
     /// <summary>The epoch of the group that answers. Positions of different epochs cannot be compared.</summary>
     int Epoch { get; }
 
-    /// <summary>Returns the events after a position, as one node remembers them.</summary>
-    Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken);
+    /// <summary>Returns the present position.</summary>
+    Task<EventPosition> StartAsync(CancellationToken cancellationToken);
+
+    /// <summary>Returns the events after a position, as the leader remembers them (a linearizable read).</summary>
+    Task<EventPage> ReadAsync(EventPosition after, CancellationToken cancellationToken);
 
     /// <summary>Returns the same request for each of the voters.</summary>
     Task<IReadOnlyList<Func<Task<EventPage>>>> OthersAsync(EventPosition after, CancellationToken cancellationToken);
 
-    /// <summary>Like <see cref="ReadAsync"/>, but the node may wait for an event.</summary>
+    /// <summary>Returns the events after a position. Waits for one, unless it has to look for earlier ones.</summary>
     Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken);
 
     /// <summary>Returns the present leader (a linearizable read).</summary>

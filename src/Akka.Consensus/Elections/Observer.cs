@@ -9,7 +9,7 @@ namespace Akka.Consensus.Elections;
 /// remembers everything after the observer's position. Not thread-safe.
 /// </summary>
 /// <param name="log">The source of the events.</param>
-/// <param name="interval">The shortest time between two queries when there are no new events, or no answer.</param>
+/// <param name="interval">The time before a query is repeated that got no answer, or none without a gap.</param>
 /// <param name="runtime">Has the timers.</param>
 internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntime runtime)
 {
@@ -28,7 +28,6 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntim
         yield return new LeaderChange(LeaderChangeKind.Present, _leader);
         while (true)
         {
-            var pollAt = runtime.Now + interval;
             var (last, page) = (_leader, await NextAsync(cancellationToken).ConfigureAwait(false));
             if (page is null || _epoch != log.Epoch)
             {
@@ -46,10 +45,6 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntim
             }
 
             Advance(page);
-
-            // A member that does not hold the query answers immediately. Then this is a poll.
-            if (page is { IsComplete: true, Events.Count: 0 } && runtime.Now < pollAt)
-                await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -80,14 +75,12 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntim
         while (true)
         {
             _epoch = log.Epoch;
-            _position = (await AskAsync(() => log.ReadAsync(EventPosition.End, isNewest: false, cancellationToken),
-                cancellationToken).ConfigureAwait(false)).UpTo;
+            _position = await AskAsync(() => log.StartAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
             _leader = await AskAsync(() => log.LeaderAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
             EventPage page;
             do
             {
-                page = await AskAsync(() => log.ReadAsync(_position, isNewest: true, cancellationToken), cancellationToken)
-                    .ConfigureAwait(false);
+                page = await AskAsync(() => log.ReadAsync(_position, cancellationToken), cancellationToken).ConfigureAwait(false);
                 if (!Follows(page))
                     break;
                 foreach (var happened in page.Events)

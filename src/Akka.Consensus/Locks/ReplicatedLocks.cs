@@ -5,6 +5,7 @@ using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Elections;
+using Akka.Consensus.Feeds;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
@@ -37,6 +38,10 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     internal SessionClient Client { get; }
 
     internal SessionShutdown Shutdown { get; } = new();
+
+    /// <summary>The feeds that the observers of all elections share.</summary>
+    internal SharedFeeds<EventPosition, LockEvent> ElectionFeeds =>
+        LazyInitializer.EnsureInitialized(ref field, () => ElectionLog.CreateFeeds(Client));
 
     /// <inheritdoc/>
     public SessionState Session => Client.Current.State;
@@ -205,10 +210,9 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     /// <summary>Reads the events from one node, or from any. Outside the cluster a node cannot be chosen, and any node answers.</summary>
     internal async Task<EventPage> ListEventsAsync(EventPosition? after, string? name, Consistency consistency, NodeId? only,
-        TimeSpan? timeout, CancellationToken cancellationToken, bool mayWait = false)
+        TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var page = await Client.AskAsync<EventQueryAnswer>(
-            id => new EventQuery(default, id, after, name, IsLinearizable: true) { MayWait = mayWait },
+        var page = await Client.AskAsync<EventQueryAnswer>(id => new EventQuery(default, id, after, name, IsLinearizable: true),
             consistency, timeout, cancellationToken, only).ConfigureAwait(false);
         return StatusMapping.Of(page, Client.Runtime.Time.GetUtcNow());
     }

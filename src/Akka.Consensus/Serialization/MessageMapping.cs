@@ -18,7 +18,7 @@ internal static class MessageMapping
         if (packet.Message is ClientMessage asked)
             proto.Secret = CommandMapping.ToProto(asked.Secret);
         if (packet.Message is Query query)
-            (proto.AtLeast, proto.MayWait) = (query.AtLeast.Value, query.MayWait);
+            (proto.AtLeast, proto.MayWait, proto.Feed) = (query.AtLeast.Value, query.MayWait, query.Feed);
         if (packet.Message is ReplicaAnswer answer)
             proto.Applied = answer.Applied.Value;
         if (!LogMapping.TryWrite(packet.Message, proto) && !ClientMapping.TryWrite(packet.Message, proto)
@@ -37,7 +37,7 @@ internal static class MessageMapping
         if (message is ClientMessage asked)
             message = asked with { Secret = CommandMapping.FromProto(proto.Secret) };
         if (message is Query query)
-            message = query with { AtLeast = new LogIndex(proto.AtLeast), MayWait = proto.MayWait };
+            message = query with { AtLeast = new LogIndex(proto.AtLeast), MayWait = proto.MayWait, Feed = proto.Feed };
         if (message is ReplicaAnswer answer)
             message = answer with { Applied = new LogIndex(proto.Applied) };
         return new Packet(from, message)

@@ -57,6 +57,8 @@ internal static class QueryMapping
                     to.EventQuery.After = ToProto(after);
                 if (q.Name is { } name)
                     to.EventQuery.Name = name;
+                if (q.Filter is { } filter)
+                    to.EventQuery.Filter = Google.Protobuf.UnsafeByteOperations.UnsafeWrap(filter.Bytes);
                 return true;
             case RequestQuery q:
                 to.RequestQuery = new Proto.RequestQuery
@@ -106,6 +108,7 @@ internal static class QueryMapping
             from.EventQuery.IsLinearizable)
         {
             IsForwarded = from.EventQuery.IsForwarded,
+            Filter = from.EventQuery.Filter.IsEmpty ? null : new Value(from.EventQuery.Filter.Span),
         },
         Body.RequestQuery => new RequestQuery(new ClientId(from.RequestQuery.Client), from.RequestQuery.Id,
             new RequestId(new SessionId(from.RequestQuery.Session), from.RequestQuery.Sequence))

@@ -37,6 +37,9 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     /// <inheritdoc cref="Query.MayWait"/>
     internal bool MayWait { get; init; }
 
+    /// <inheritdoc cref="Query.Feed"/>
+    internal long Feed { get; init; }
+
     private TimeSpan Now => _session.Runtime.Now;
 
     /// <inheritdoc/>
@@ -113,8 +116,8 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         Check(name, query, nameof(query));
         var (address, question) = (AddressOf(name), new Value(query.Span));
         return _session.AskAsync<StateMachineQueryAnswer>(
-            id => new StateMachineQuery(default, id, address, question, IsLinearizable: true) { MayWait = MayWait }, consistency, timeout,
-            cancellationToken, only);
+            id => new StateMachineQuery(default, id, address, question, IsLinearizable: true) { MayWait = MayWait, Feed = Feed },
+            consistency, timeout, cancellationToken, only);
     }
 
     private string AddressOf(string name) => new MachineAddress(name, _version).ToString() is var address

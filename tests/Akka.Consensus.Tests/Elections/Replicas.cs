@@ -89,17 +89,18 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
         Epoch++;
     }
 
-    public Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken)
-    {
-        OnAsked();
-        var node = random.Next(count);
-        if (isNewest)
-            CatchUp(node);
-        return Task.FromResult(Page(node, after));
-    }
+    public Task<EventPosition> StartAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(Read(EventPosition.End, isNewest: false).UpTo);
 
-    public Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken) =>
-        ReadAsync(after, isNewest: false, cancellationToken);
+    public Task<EventPage> ReadAsync(EventPosition after, CancellationToken cancellationToken) =>
+        Task.FromResult(Read(after, isNewest: true));
+
+    public async Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken)
+    {
+        // An empty page returns immediately here, so the observer must not keep the test's thread.
+        await Task.Yield();
+        return Read(after, isNewest: false);
+    }
 
     public Task<IReadOnlyList<Func<Task<EventPage>>>> OthersAsync(EventPosition after, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<Func<Task<EventPage>>>>([.. Enumerable.Range(0,
@@ -109,6 +110,15 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
     {
         OnAsked();
         return Task.FromResult(Leader);
+    }
+
+    private EventPage Read(EventPosition after, bool isNewest)
+    {
+        OnAsked();
+        var node = random.Next(count);
+        if (isNewest)
+            CatchUp(node);
+        return Page(node, after);
     }
 
     /// <summary>Returns one page of a response. A page has at most two events here.</summary>

@@ -25,7 +25,7 @@ public sealed class LostOwnerSpec : IDisposable
         var (group, owner) = (new Group(), new LockOwner());
         var actions = new HandleActions((_, _) => Task.CompletedTask, (_, _, _) => throw new NotSupportedException(),
             (_, _, _) => throw new NotSupportedException(), Patience);
-        var calls = new PendingCalls(new CallLimit(9), new CallLimit(9), new CallLimit(9));
+        var calls = new PendingCalls(new CallLimit(9), new CallLimit(9));
         ShellFactory shell = host => new LockClientShell(host, settings.ForLocks, actions, calls, new CurrentSession(), new(default));
         var client = _system.ActorOf(Props.Create(() => new LockClientActor(shell, group, settings.ClientTick)));
         var (first, second) = (Ask(1, TimeSpan.FromMilliseconds(1)), Ask(2, null));

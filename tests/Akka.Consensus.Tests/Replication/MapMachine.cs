@@ -6,9 +6,10 @@ using Google.Protobuf;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>Calls the state machine of a Paxos map as a voter does.</summary>
+/// <summary>Calls the state machine of a Paxos map as a voter does. Writes and queries may be concurrent.</summary>
 internal sealed class MapMachine
 {
+    private readonly Lock _gate = new();
     private MapStateMachine _machine = new();
 
     public int Version { get; set; } = MapStateMachine.CompleteVersion;
@@ -32,11 +33,15 @@ internal sealed class MapMachine
 
     public MapResult Write(params MapWrite[] writes) => Apply(new MapCommand { Writes = { writes }, KnowsFailures = true });
 
-    public MapResult Apply(MapCommand command, long session = 1) =>
-        MapResult.Parser.ParseFrom(For(session).Apply(command.ToByteArray()).Span);
+    public MapResult Apply(MapCommand command, long session = 1)
+    {
+        using var scope = _gate.EnterScope();
+        return MapResult.Parser.ParseFrom(For(session).Apply(command.ToByteArray()).Span);
+    }
 
     public MapAnswer Query(MapQuery query)
     {
+        using var scope = _gate.EnterScope();
         var answer = For().Query(query.ToByteArray());
         Xunit.Assert.InRange(answer.Length, 0, StateMachineLimits.MaxBytes);
         return MapAnswer.Parser.ParseFrom(answer.Span);

@@ -52,7 +52,7 @@ public sealed class UnreadableValueSpec
         });
 
     [Fact]
-    public void A_mirror_should_report_a_key_and_leave_it_out_until_it_is_readable() => ConsensusSimulation.Run(Options, async sim =>
+    public void A_mirror_should_report_a_key_and_keep_its_last_readable_value() => ConsensusSimulation.Run(Options, async sim =>
     {
         var (raw, reported, shown) = (sim.Process("writer").Map("services"), new List<string>(), "");
         await raw.PutAsync("listed", "x"u8.ToArray());
@@ -66,11 +66,33 @@ public sealed class UnreadableValueSpec
         await sim.UntilAsync("the readable key is shown", () => shown == "[watched, 1]");
 
         await raw.TransactAsync([], [new KeyValue("watched", "x"u8.ToArray()), new KeyValue("other", "2"u8.ToArray())]);
-        await sim.UntilAsync("the outdated value is gone", () => shown == "[other, 2]");
+        await sim.UntilAsync("the former value stays", () => shown == "[other, 2] [watched, 1]");
         await raw.PutAsync("listed", "3"u8.ToArray());
-        await sim.UntilAsync("the corrected value is shown", () => shown == "[listed, 3] [other, 2]");
+        await sim.UntilAsync("the corrected value is shown", () => shown == "[listed, 3] [other, 2] [watched, 1]");
 
         Assert.Equal(["listed", "watched"], reported);
+    });
+
+    [Fact]
+    public void A_mirror_that_lists_again_should_keep_the_last_readable_value() => ConsensusSimulation.Run(Options, async sim =>
+    {
+        var (raw, reported) = (sim.Process("writer").Map("services"), new List<string>());
+        await raw.TransactAsync([], [new KeyValue("flag/a", "1"u8.ToArray()), new KeyValue("flag/b", "2"u8.ToArray())]);
+        var map = new TypedMap<int>(raw) { OnUnreadableValue = (key, _) => reported.Add(key) };
+        await using var mirror = map.MirrorAsync("flag/").GetAsyncEnumerator();
+        await mirror.MoveNextAsync();
+
+        // The mirror is not read meanwhile, and the map forgets these changes.
+        for (var i = 0; i < 300; i++)
+        {
+            await raw.PutAsync("flag/large", Encoding.UTF8.GetBytes("3".PadRight(16_000)));
+            if (i == 20)
+                await raw.TransactWithRemovalsAsync([], [new KeyValue("flag/a", "on"u8.ToArray())], ["flag/b"]);
+        }
+
+        while (reported.Count == 0)
+            await mirror.MoveNextAsync();
+        Assert.Equal(("[flag/a, 1] [flag/large, 3]", "flag/a"), (string.Join(' ', mirror.Current), Assert.Single(reported)));
     });
 
     [Fact]
@@ -83,8 +105,8 @@ public sealed class UnreadableValueSpec
         Assert.Empty(await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync("")));
         Assert.Empty(await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync("")));
 
-        Assert.Single(lines, line => line.Contains("'accounts' leaves out the key 'host-0'", StringComparison.Ordinal));
-        Assert.InRange(lines.Count(line => line.Contains("leaves out", StringComparison.Ordinal)), 2, 25);
+        Assert.Single(lines, line => line.Contains("'accounts' ignores the value of the key 'host-0'", StringComparison.Ordinal));
+        Assert.InRange(lines.Count(line => line.Contains("ignores the value", StringComparison.Ordinal)), 2, 25);
     }
 
     private static async Task<T> FirstAsync<T>(IAsyncEnumerable<T> reports)

@@ -57,18 +57,17 @@ public sealed class WaitingWatchSpec
         Assert.Equal((2 + 2, 1, 1), (queries.Count, seen.Count, leaders.Count));
     });
 
-    [Theory]
-    [InlineData("max-watches = 1")]
-    [InlineData("client.max-queries = 2")]
-    public void A_watch_beyond_a_limit_should_poll(string limit) => ConsensusSimulation.Run(Options(limit), async sim =>
+    [Fact]
+    public void A_query_that_cannot_be_held_should_be_repeated() => ConsensusSimulation.Run(Options("max-watches = 1"), async sim =>
     {
+        await ObserveAsync(sim);
+        await sim.AdvanceAsync(Soon);
         List<long>[] watches = [await WatchAsync(sim), await WatchAsync(sim), await WatchAsync(sim)];
         var queries = new QueryCounter();
         sim.Voters.Group.Observers.Add(queries);
         await sim.AdvanceAsync(TimeSpan.FromSeconds(1));
-        Assert.InRange(queries.Count, 8, 22);
+        Assert.InRange(queries.Count, 8, 12);
 
-        await sim.Process("watcher").Map("m").ListAsync();
         var version = await PutAsync(sim.Process("writer"), "k");
 
         await sim.UntilAsync("all see the write", () => watches.All(seen => seen[^1] == version), 10 * Soon);
@@ -144,6 +143,23 @@ public sealed class WaitingWatchSpec
 
         Assert.True(held.IsBehind(applied));
         Assert.Single(held.TakeDue(Soon, applied, _ => applied));
+    }
+
+    [Fact]
+    public void A_node_should_hold_only_the_latest_query_of_a_feed()
+    {
+        var (held, effects) = (new HeldQueries(new()), new Effects());
+        var query = new EventQuery(new ClientId("c"), 2, At(1), "e", IsLinearizable: true) { MayWait = true, Feed = 7 };
+        held.Answer(held.Admit(Soon, query, effects)!, new EventQueryAnswer(2, At(0), At(5), [], IsComplete: true), effects);
+        effects.Clear();
+
+        foreach (var other in (Query[])[query, query with { Id = 1 }, query with { Id = 3, Feed = 8 }])
+            held.Supersede(other, effects);
+        Assert.False(held.Admit(Soon, query with { Id = 1 }, effects)!.MayWait);
+        Assert.Empty(effects.Items);
+
+        held.Supersede(query with { Id = 3 }, effects);
+        Assert.Equal(At(5), Assert.IsType<EventQueryAnswer>(Assert.Single(effects.Items).Message).UpTo);
     }
 
     private static EventPosition At(int index) => EventPosition.After(new LogIndex(index));

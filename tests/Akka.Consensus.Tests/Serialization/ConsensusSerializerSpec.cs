@@ -121,6 +121,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         new QueueQuery(Client, 3, "a", IsLinearizable: true) { IsForwarded = true },
         new SessionQuery(Client, 4, Session, IsLinearizable: true),
         new EventQuery(Client, 7, null, "a", IsLinearizable: true) { MayWait = true },
+        new EventQuery(Client, 8, null, null, IsLinearizable: true) { MayWait = true, Feed = 3, Filter = new Value([1, 2]) },
         new QueriesHeld([7, 8]),
         new EventQuery(Client, 5, null, null, IsLinearizable: false),
         new EventQuery(Client, 6, new EventPosition(new LogIndex(3), 2), "a", IsLinearizable: true),

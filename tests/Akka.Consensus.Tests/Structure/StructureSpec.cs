@@ -53,6 +53,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Actors+Seats+Transactions.Runtime"],
             ["Client"],
             ["Locks"],
+            ["Feeds"],
             ["Elections"],
             ["Partitions"],
             ["Transactions", "Administration", "Clustering"],

@@ -5,8 +5,7 @@ namespace Akka.Consensus.Locks.Session;
 /// <summary>The calls that the client's shell has taken and not yet answered. Not thread-safe.</summary>
 /// <param name="acquires">The limit that acquires and commands count towards.</param>
 /// <param name="queries">The limit that questions and requests of operators count towards.</param>
-/// <param name="watches">The limit for queries that may wait for a change.</param>
-internal sealed class PendingCalls(CallLimit acquires, CallLimit queries, CallLimit watches)
+internal sealed class PendingCalls(CallLimit acquires, CallLimit queries)
 {
     private readonly Dictionary<(Type Kind, long Number), Call> _calls = [];
     private readonly HashSet<long> _uncounted = [];
@@ -66,8 +65,7 @@ internal sealed class PendingCalls(CallLimit acquires, CallLimit queries, CallLi
             case AcquireCall or ApplyCall:
                 acquires.Leave();
                 break;
-            case QueryCall { Query.MayWait: true }:
-                watches.Leave();
+            case QueryCall { Query.Feed: > 0 }:
                 break;
             case ForceReleaseCall or QuestionCall:
                 queries.Leave();

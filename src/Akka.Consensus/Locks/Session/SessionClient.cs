@@ -20,7 +20,6 @@ internal sealed class SessionClient
     private readonly Action<object> _post;
     private readonly CallLimit _acquires;
     private readonly CallLimit _queries;
-    private readonly CallLimit _watches;
     private readonly EarlyRefusals _refusals;
     private readonly SystemTermination _end;
     private long _lastId;
@@ -38,7 +37,6 @@ internal sealed class SessionClient
         _end = new SystemTermination(ended);
         _acquires = new CallLimit(settings.Core.MaxOperations);
         _queries = new CallLimit(settings.Core.MaxQueries);
-        _watches = new CallLimit(settings.Core.MaxQueries);
         _refusals = new EarlyRefusals(settings.Runtime.Completion);
         var actions = new HandleActions(ReleaseAsync, ResolveAsync, UpgradeAsync, settings.RequestTimeout)
         {
@@ -48,7 +46,7 @@ internal sealed class SessionClient
             ForeignTokens = ForeignTokens,
         };
         _post = start(host =>
-            new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries, _watches), Current, _refusals));
+            new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries), Current, _refusals));
     }
 
     /// <summary>Starts a client that runs in a system actor with this name.</summary>
@@ -310,18 +308,10 @@ internal sealed class SessionClient
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false);
     }
 
-    /// <summary>Counts a question towards its limit. Watches have their own, and poll beyond it.</summary>
-    private Call Admit(Call call)
-    {
-        if (call is QueryCall { Query.MayWait: true } watch)
-        {
-            if (_watches.TryEnter())
-                return watch;
-            call = watch with { Query = watch.Query with { MayWait = false } };
-        }
-
-        return _queries.TryEnter() ? call : throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
-    }
+    /// <summary>Counts a question towards its limit. The feeds of watches limit their own.</summary>
+    private Call Admit(Call call) => call is QueryCall { Query.Feed: > 0 } || _queries.TryEnter()
+        ? call
+        : throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
 
     /// <summary>When the caller cancels, ends its task at once, and tells the client.</summary>
     private CancellationTokenRegistration CancelWith<T>(long operation, TaskCompletionSource<T> result, CancellationToken token) =>
@@ -337,5 +327,6 @@ internal sealed class SessionClient
     private static string Within(TimeSpan limit) =>
         limit == TimeSpan.MaxValue ? "before the client's session was lost" : $"within {Durations.Text(limit)}";
 
-    private long NextId() => Interlocked.Increment(ref _lastId);
+    /// <summary>A positive number that this client has not used.</summary>
+    public long NextId() => Interlocked.Increment(ref _lastId);
 }
