@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using Akka.Consensus.Replication;
@@ -116,7 +117,7 @@ internal static class MapKeyCommands
         if (json)
             Terminal.Out.Line(Json.Text(found));
         else if (version > 0)
-            Terminal.Out.Line(TextOf(found));
+            Terminal.Out.Line(TextOf(value));
         return Exit(version > 0 ? null : Differs(key, 0), json);
     }
 
@@ -148,23 +149,36 @@ internal static class MapKeyCommands
 
     private static async Task<int> ListAsync(IReplicatedMap map, string prefix, bool json, CancellationToken stop)
     {
-        var page = await map.ListAsync(prefix, cancellationToken: stop);
-        var (version, entries) = (page.Version, page.Entries.Select(JsonOf).ToList());
-        while (page.Next is { } after)
-        {
-            page = await map.ListAsync(prefix, after, cancellationToken: stop);
-            entries.AddRange(page.Entries.Select(JsonOf));
-        }
-
         if (json)
         {
+            List<MapEntryJson> entries = [];
+            var version = await ListAllAsync(map, prefix, entry => entries.Add(JsonOf(entry)), stop);
             Terminal.Out.Line(Json.Text(new MapListJson(entries.Count, version, entries)));
             return ExitCodes.Success;
         }
 
-        TextTable.Write(Terminal.Out, [["KEY", "VERSION", "VALUE"], .. entries.Select(e => new[] { e.Key, $"{e.Version}", TextOf(e) })]);
-        Terminal.Out.Line($"Count: {entries.Count} keys");
+        List<string[]> rows = [["KEY", "VERSION", "VALUE"]];
+        await ListAllAsync(map, prefix, e => rows.Add([e.Key, e.Version.ToString(CultureInfo.InvariantCulture), TextOf(e.Value)]), stop);
+        TextTable.Write(Terminal.Out, rows);
+        Terminal.Out.Line($"Count: {rows.Count - 1} keys");
         return ExitCodes.Success;
+    }
+
+    /// <returns>The version of the first page, which is the lowest.</returns>
+    private static async Task<long> ListAllAsync(IReplicatedMap map, string prefix, Action<MapEntry<ReadOnlyMemory<byte>>> add,
+        CancellationToken stop)
+    {
+        var (version, after) = ((long?)null, (string?)null);
+        do
+        {
+            var page = await map.ListAsync(prefix, after, cancellationToken: stop);
+            foreach (var entry in page.Entries)
+                add(entry);
+            (version, after) = (version ?? page.Version, page.Next);
+        }
+        while (after is not null);
+
+        return version.Value;
     }
 
     private static async Task FollowAsync(IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> changes, bool json, LineWriter output)
@@ -178,7 +192,7 @@ internal static class MapKeyCommands
             }
             else if (kind == MapChangeKind.Changed)
             {
-                output.Lines(written.Select(e => Columns.Line([$"{version}", "put", e.Key, TextOf(JsonOf(e))], WatchWidths)));
+                output.Lines(written.Select(e => Columns.Line([$"{version}", "put", e.Key, TextOf(e.Value)], WatchWidths)));
                 output.Lines(removed.Select(key => Columns.Line([$"{version}", "removed", key], WatchWidths)));
             }
             else
@@ -205,7 +219,8 @@ internal static class MapKeyCommands
     private static MapEntryJson JsonOf(MapEntry<ReadOnlyMemory<byte>> entry) => new(entry.Key, entry.Version, entry.Value.ToArray(),
         Utf8.IsValid(entry.Value.Span) ? Encoding.UTF8.GetString(entry.Value.Span) : null);
 
-    private static string TextOf(MapEntryJson entry) => entry.Text ?? $"({entry.Value?.Length} bytes that are not text: see --json)";
+    private static string TextOf(ReadOnlyMemory<byte> value) =>
+        Utf8.IsValid(value.Span) ? Encoding.UTF8.GetString(value.Span) : $"({value.Length} bytes that are not text: see --json)";
 
     private static string Differs(string key, long version) => version == 0 ? $"{key} is absent." : $"{key} has the version {version}.";
 
