@@ -62,7 +62,7 @@ oneClient.SetAction((parsed, stop) =>
 peers.Add(oneClient);
 
 var basePort = new Option<int?>("--base-port") { Description = "The first port of the members. By default, free ports are chosen." };
-var watches = new Command("watches", "Measure only how soon a watch reports a write, beside etcd.") { seconds, rounds, basePort };
+var watches = new Command("watches", "Measure only the cost and the delay of watches, beside etcd.") { seconds, rounds, basePort };
 watches.SetAction((parsed, stop) =>
     PeerComparison.RunWatchesAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), parsed.GetValue(basePort), stop));
 peers.Add(watches);

@@ -37,6 +37,9 @@ internal sealed class MachineCluster : IAsyncDisposable
     /// <summary>The highest peak of a node's resident memory, in MiB.</summary>
     public long PeakMemory => _nodes.Max(node => Process.GetProcessById(node.Id).PeakWorkingSet64) >> 20;
 
+    /// <summary>The processor time that the nodes have used.</summary>
+    public double CpuMs => _nodes.Sum(node => node.TotalProcessorTime.TotalMilliseconds);
+
     private string Further => Path.Combine(_cluster.Folder, "machines.conf");
 
     public bool HasLogged(string text) =>
