@@ -18,10 +18,13 @@ internal abstract record Query(ClientId Client, long Id, bool IsLinearizable) : 
     public bool MayWait { get; init; }
 
     /// <summary>
-    /// For a query on behalf of watches: the number of the client's feed; 0 for any other. It does not count towards the client's limit of
-    /// queries. A node holds one query of a feed, and answers it when a later one arrives. A node of 1.0 ignores the number.
+    /// For a query on behalf of watches: the number of the client's feed; 0 for any other. A node holds one query of a feed, and answers
+    /// it when a later one arrives. A node of 1.0 ignores the number.
     /// </summary>
     public long Feed { get; init; }
+
+    /// <summary>Whether it counts towards the client's limit of queries. The senders of the others have only a few at a time.</summary>
+    public bool IsOrdinary => Feed == 0 && !MayWait;
 
     public override bool IsSound => base.IsSound && Command.IsInRange(Id) && Command.IsInRange(AtLeast.Value) && Command.IsInRange(Feed);
 }

@@ -109,9 +109,8 @@ internal sealed class Queries(ClientSettings settings)
         return again;
     }
 
-    private static bool IsOfFeed(IMessage message) => message is Query { Feed: > 0 };
+    private static bool Counts(IMessage message) => message is not Query { IsOrdinary: false };
 
-    // The queries of watches do not count. Their caller sends only a few at a time.
     private bool HasRoomFor(IMessage message) =>
-        _pending.Count < settings.MaxQueries || IsOfFeed(message) || _pending.Values.Count(p => !IsOfFeed(p.Message)) < settings.MaxQueries;
+        _pending.Count < settings.MaxQueries || !Counts(message) || _pending.Values.Count(p => Counts(p.Message)) < settings.MaxQueries;
 }

@@ -20,7 +20,7 @@ internal sealed class HeldQueries(GroupSettings settings)
     private static readonly TimeSpan TimePerCheck = TimeSpan.FromMicroseconds(50);
     private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(10);
 
-    // One for each feed. A client of 1.0 has no feeds, and one query for each watch.
+    // One for each feed, and one for each query without a feed.
     private readonly Dictionary<(ClientId Client, long Feed, long Id), Held> _held = [];
     private LogIndex _checkedUpTo;
     private TimeSpan _usedUntil = TimeSpan.MinValue;

@@ -65,7 +65,7 @@ internal sealed class PendingCalls(CallLimit acquires, CallLimit queries)
             case AcquireCall or ApplyCall:
                 acquires.Leave();
                 break;
-            case QueryCall { Query.Feed: > 0 }:
+            case QueryCall { Query.IsOrdinary: false }:
                 break;
             case ForceReleaseCall or QuestionCall:
                 queries.Leave();

@@ -308,8 +308,8 @@ internal sealed class SessionClient
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false);
     }
 
-    /// <summary>Counts a question towards its limit. The feeds of watches limit their own.</summary>
-    private Call Admit(Call call) => call is QueryCall { Query.Feed: > 0 } || _queries.TryEnter()
+    /// <summary>Counts a question towards its limit. Watches limit their own.</summary>
+    private Call Admit(Call call) => call is QueryCall { Query.IsOrdinary: false } || _queries.TryEnter()
         ? call
         : throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
 
