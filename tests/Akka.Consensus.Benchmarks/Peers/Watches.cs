@@ -10,6 +10,7 @@ internal sealed class Watches(IWatchedStore store, TimeSpan duration, Action<str
 {
     private const string Key = "watched";
 
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     // A query of ours is renewed this often, so a shorter measurement could leave that out.
@@ -21,7 +22,9 @@ internal sealed class Watches(IWatchedStore store, TimeSpan duration, Action<str
     public static async Task MeasureOursAsync(int seconds, int? basePort, Action<string, double> report, CancellationToken stop)
     {
         await using var cluster = new MachineCluster(basePort: basePort);
-        await new Watches(new WatchedMap(cluster), TimeSpan.FromSeconds(seconds), report, stop).MeasureAsync(warmUp: 12);
+        var store = new WatchedMap(cluster);
+        await new Watches(store, TimeSpan.FromSeconds(seconds), (_, _) => { }, stop).WarmUpAsync();
+        await new Watches(store, TimeSpan.FromSeconds(seconds), report, stop).MeasureAsync();
     }
 
     public static async Task MeasureEtcdAsync(int seconds, int? basePort, Action<string, double> report, CancellationToken stop)
@@ -29,15 +32,22 @@ internal sealed class Watches(IWatchedStore store, TimeSpan duration, Action<str
         using var etcd = new Etcd(basePort);
         await etcd.StartAsync(stop);
         using var store = new WatchedEtcd(etcd, await etcd.LeaderUrlAsync(stop));
-        await new Watches(store, TimeSpan.FromSeconds(seconds), report, stop).MeasureAsync(etcd.WarmUp);
+        await new Watches(store, TimeSpan.FromSeconds(seconds), report, stop).MeasureAsync();
     }
 
     // The keys that are written have odd numbers, so that no common prefix tells them from those that are watched.
     private static string[] QuietKeys(int count) => [.. Enumerable.Range(0, count).Select(i => $"user/{2 * i}")];
 
-    private async Task MeasureAsync(int warmUp)
+    /// <summary>Runs every measured path until it is compiled. Otherwise the compiler's time would dominate the figures.</summary>
+    private async Task WarmUpAsync()
     {
-        await WhileWatchingAsync([Key, .. QuietKeys(10)], () => PutForAsync(TimeSpan.FromSeconds(warmUp), i => i % 2 == 0 ? Key : "user/1"));
+        await WhileWatchingAsync([Key, .. QuietKeys(10)],
+            () => Task.WhenAll(Enumerable.Range(0, 4).Select(_ => PutForAsync(WarmUp, i => i % 2 == 0 ? Key : "user/1"))));
+        await MeasureAsync();
+    }
+
+    private async Task MeasureAsync()
+    {
         foreach (var count in (int[])[0, 1000])
             await WhileWatchingAsync(QuietKeys(count), () => MeasurePutsAsync(count));
         foreach (var count in (int[])[1, 100, 10_000])
