@@ -67,7 +67,11 @@ public sealed class ReplicatedMaps : IExtension
     private static ReplicatedMap Create(ExtendedActorSystem system, MapSettings settings, Consensus consensus)
     {
         if (settings.Strategy == Strategies.Paxos)
-            return new PaxosMap((ReplicatedStateMachines)ReplicatedStateMachines.Get(system), settings, settings.Nearest(consensus.Settings));
+        {
+            var machines = (ReplicatedStateMachines)ReplicatedStateMachines.Get(system);
+            return new PaxosMap(machines, settings, settings.Nearest(consensus.Settings));
+        }
+
         var actor = $"consensus-map-{settings.Name}";
         var places = new CopyPlaces(system, consensus, actor);
         if (HasCopies(consensus))

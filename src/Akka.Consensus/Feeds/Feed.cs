@@ -159,7 +159,7 @@ internal sealed class Feed<TPosition, TContent>(FeedSource<TPosition, TContent> 
             await Runtime.DelayAsync(client.Interval, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>Reads one page without waiting. If that reaches the present, it admits those who wanted to join before it was read.</summary>
+    /// <summary>Reads one page without waiting. If that reaches the present, admits those who asked to join before the read.</summary>
     private async Task AdmitAsync(Subscription<TPosition, TContent>[] joining)
     {
         var consistency = joining.MaxBy(s => s.Consistency.Token.Index)!.Consistency;

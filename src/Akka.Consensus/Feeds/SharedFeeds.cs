@@ -2,7 +2,7 @@ using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Feeds;
 
-/// <summary>A process's feeds of one history: one for each level of consistency. A feed without watches sends nothing. Thread-safe.</summary>
+/// <summary>A process's feeds of one history: one for each consistency. A feed without watches sends nothing. Thread-safe.</summary>
 internal sealed class SharedFeeds<TPosition, TContent>(FeedSource<TPosition, TContent> source, FeedClient client)
     where TPosition : struct, IComparable<TPosition>
 {

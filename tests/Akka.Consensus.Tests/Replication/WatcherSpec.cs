@@ -119,6 +119,57 @@ public sealed class WatcherSpec : IDisposable
     }
 
     [Fact]
+    public async Task A_watch_should_start_at_the_present_while_the_others_are_pages_behind()
+    {
+        await using var first = await StartAsync("a");
+        for (var i = 0; i < 5; i++)
+            _map.Write(Put("a", new string('x', 16_000)));
+
+        await using var second = await StartAsync("a");
+
+        Assert.Equal(5, second.Current.Version);
+    }
+
+    [Fact]
+    public async Task A_change_that_the_held_query_and_a_later_one_both_return_should_be_reported_once()
+    {
+        await using var first = await StartAsync("a");
+        _map.Write(Put("a", "1"));
+        var partial = _map.ChangesAfter(0);
+        partial.Page.IsLast = false;
+        _map.Write(Put("a", "2"));
+
+        // A new watch makes the feed read one page and then a gap, so it falls back to the held query.
+        _next.Enqueue(() => partial);
+        _next.Enqueue(() =>
+        {
+            _answers.Release();
+            return new MapAnswer { Position = 2 };
+        });
+        await using var second = await StartAsync("b");
+
+        Assert.Equal((MapChangeKind.Changed, 1), await NextAsync(first));
+        Assert.Single(first.Current.Written);
+        Assert.Equal((MapChangeKind.Changed, 2), await NextAsync(first));
+    }
+
+    [Fact]
+    public async Task A_watch_should_not_report_what_it_had_kept_of_the_group_before_a_restore()
+    {
+        await using var watch = await StartAsync("a");
+        for (var i = 0; i < 2; i++)
+        {
+            _map.Write(Put("a", "former"));
+            _answers.Release();
+            Assert.True(await _held.WaitAsync(Patience));
+        }
+
+        (_map, _epoch) = (new MapMachine(), 1);
+
+        Assert.Equal((MapChangeKind.Missed, 0), await NextAsync(watch));
+    }
+
+    [Fact]
     public async Task A_failure_should_end_each_watch_and_not_prevent_later_ones()
     {
         await using var first = await StartAsync("a");
