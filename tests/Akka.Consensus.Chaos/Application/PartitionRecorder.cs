@@ -1,4 +1,5 @@
 using Akka.Consensus.Hosting;
+using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Chaos.Application;
 
@@ -6,9 +7,11 @@ namespace Akka.Consensus.Chaos.Application;
 /// The worker of a partition. It records an instance for the partition, and one for each of its keys. A key is judged like a singleton,
 /// also while the number of partitions changes.
 /// </summary>
-internal sealed class PartitionRecorder(Layout layout) : IPartitionedWorker
+internal sealed class PartitionRecorder(Layout layout, IHostApplicationLifetime host) : IPartitionedWorker
 {
     public const string Name = "partition";
+
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(400);
 
     public static string Prefix(int count) => $"{Name}/{count}:";
 
@@ -18,13 +21,17 @@ internal sealed class PartitionRecorder(Layout layout) : IPartitionedWorker
         var starts = keys.Prepend($"{Prefix(partition.Count)}{partition.Index}")
             .Select(actor => new Started(actor, Guid.NewGuid(), partition.Token.Value)).ToList();
         starts.ForEach(start => start.Write());
-        if (layout.PartitionKeys == 0)
-            await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var pause = layout.PartitionKeys > 0 ? Step : Timeout.InfiniteTimeSpan;
         while (!cancellationToken.IsCancellationRequested)
         {
-            // The second record of a round can follow the cancellation, so a release that does not wait for the worker would show.
             starts.ForEach(start => new Began(start.Instance).Write());
-            await Task.Delay(400, CancellationToken.None);
+            await Task.Delay(pause, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // After a loss, work must end immediately. In a graceful stop it may take its time, and the successor must wait.
+        if (layout.PartitionKeys > 0 && host.ApplicationStopping.IsCancellationRequested)
+        {
+            await Task.Delay(Step, CancellationToken.None);
             starts.ForEach(start => new Began(start.Instance).Write());
         }
 
