@@ -130,14 +130,17 @@ public sealed class WatcherSpec : IDisposable
         Assert.Equal(5, second.Current.Version);
     }
 
-    [Fact]
-    public async Task A_change_that_the_held_query_and_a_later_one_both_return_should_be_reported_once()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_change_that_the_held_query_and_a_later_one_both_return_should_be_reported_once(bool isHeldFurther)
     {
         await using var first = await StartAsync("a");
         _map.Write(Put("a", "1"));
-        var partial = _map.ChangesAfter(0);
-        partial.Page.IsLast = false;
+        var shorter = _map.ChangesAfter(0);
         _map.Write(Put("a", "2"));
+        var (partial, held) = isHeldFurther ? (shorter, _map.ChangesAfter(0)) : (_map.ChangesAfter(0), shorter);
+        partial.Page.IsLast = false;
 
         // A new watch makes the feed read one page and then a gap, so it falls back to the held query.
         _next.Enqueue(() => partial);
@@ -146,11 +149,13 @@ public sealed class WatcherSpec : IDisposable
             _answers.Release();
             return new MapAnswer { Position = 2 };
         });
+        _next.Enqueue(() => held);
         await using var second = await StartAsync("b");
 
         Assert.Equal((MapChangeKind.Changed, 1), await NextAsync(first));
         Assert.Single(first.Current.Written);
         Assert.Equal((MapChangeKind.Changed, 2), await NextAsync(first));
+        Assert.Single(first.Current.Written);
     }
 
     [Fact]
