@@ -63,6 +63,8 @@ internal sealed class Claim
         public string? Note { get; set; }
 
         public LinkedListNode<Claim>? OwnerNode { get; set; }
+
+        public LinkedListNode<Claim>? AwaitedNode { get; set; }
     }
 
     public RequestId Owner { get; }
@@ -82,6 +84,13 @@ internal sealed class Claim
     {
         get => _options?.OwnerNode;
         set => (_options ??= new Options()).OwnerNode = value;
+    }
+
+    /// <summary>Its node in <see cref="ClaimIndex.AwaitedOf"/>, if it is there and its owner may have several claims.</summary>
+    public LinkedListNode<Claim>? AwaitedNode
+    {
+        get => _options?.AwaitedNode;
+        set => (_options ??= new Options()).AwaitedNode = value;
     }
 
     /// <summary>The lock delay: how long the locks are not granted to others if this claim is lost.</summary>

@@ -7,6 +7,7 @@ internal sealed class ClaimIndex
 {
     private readonly Dictionary<SessionId, SortedBlocks<long, Claim>> _bySession = [];
     private readonly Dictionary<OwnerId, LinkedList<Claim>> _byOwner = [];
+    private readonly Dictionary<OwnerId, LinkedList<Claim>> _awaited = [];
 
     public int Count { get; private set; }
 
@@ -26,6 +27,23 @@ internal sealed class ClaimIndex
         if (ownerId.IsExplicit)
             return _byOwner.TryGetValue(ownerId, out var claims) ? claims : [];
         return Find(new RequestId(ownerId.Session, -ownerId.Id)) is { } only ? [only] : [];
+    }
+
+    /// <summary>
+    /// Every claim of an owner for which another claim waits, and perhaps more of its claims, in no order. An owner may have thousands of
+    /// claims for which nobody has ever waited.
+    /// </summary>
+    public IReadOnlyCollection<Claim> AwaitedOf(OwnerId ownerId) =>
+        !ownerId.IsExplicit ? Of(ownerId) : _awaited.TryGetValue(ownerId, out var claims) ? claims : [];
+
+    /// <summary>Puts a claim into <see cref="AwaitedOf"/>, until it is removed.</summary>
+    public void MarkAwaited(Claim claim)
+    {
+        if (!claim.OwnerId.IsExplicit || claim.AwaitedNode is not null)
+            return;
+        if (!_awaited.TryGetValue(claim.OwnerId, out var claims))
+            _awaited.Add(claim.OwnerId, claims = []);
+        claim.AwaitedNode = claims.AddLast(claim);
     }
 
     /// <summary>Whether its owner has no other claim. Then no earlier request can wait for this owner.</summary>
@@ -63,12 +81,8 @@ internal sealed class ClaimIndex
         Count--;
         if (own.Count == 0)
             _bySession.Remove(session);
-        if (claim.OwnerNode is not { } place)
-            return true;
-        var ofOwner = _byOwner[claim.OwnerId];
-        ofOwner.Remove(place);
-        if (ofOwner.Count == 0)
-            _byOwner.Remove(claim.OwnerId);
+        Unlink(_byOwner, claim.OwnerNode);
+        Unlink(_awaited, claim.AwaitedNode);
         return true;
     }
 
@@ -76,6 +90,16 @@ internal sealed class ClaimIndex
     {
         _bySession.Clear();
         _byOwner.Clear();
+        _awaited.Clear();
         Count = 0;
+    }
+
+    private static void Unlink(Dictionary<OwnerId, LinkedList<Claim>> lists, LinkedListNode<Claim>? node)
+    {
+        if (node?.List is not { } ofOwner)
+            return;
+        ofOwner.Remove(node);
+        if (ofOwner.Count == 0)
+            lists.Remove(node.Value.OwnerId);
     }
 }

@@ -54,6 +54,23 @@ internal sealed class LockStore(int recent)
     /// <summary>The claims of the owner of a claim that is an object, oldest request first.</summary>
     public IReadOnlyCollection<Claim> ClaimsOf(OwnerId ownerId) => _claims.Of(ownerId);
 
+    /// <inheritdoc cref="ClaimIndex.AwaitedOf"/>
+    public IReadOnlyCollection<Claim> AwaitedOf(OwnerId ownerId) => _claims.AwaitedOf(ownerId);
+
+    /// <summary>Updates <see cref="AwaitedOf"/> after a claim has joined the queue or the holders of a lock.</summary>
+    public void MarkAwaited(NamedLock named, Claim joined)
+    {
+        if (named.First is null)
+            return;
+        foreach (var holder in named.TakeNewHolders())
+            _claims.MarkAwaited(holder);
+        var inQueue = joined.At(named).Nodes?.QueueNode;
+        if (inQueue?.Previous is { } before)
+            _claims.MarkAwaited(before.Value);
+        if (inQueue?.Next is not null)
+            _claims.MarkAwaited(joined);
+    }
+
     /// <inheritdoc cref="ClaimIndex.IsAlone"/>
     public bool IsAlone(Claim claim) => _claims.IsAlone(claim);
 

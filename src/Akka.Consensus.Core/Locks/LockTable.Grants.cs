@@ -45,11 +45,11 @@ internal partial class LockTable
         foreach (var place in claim.Places)
         {
             position = Math.Max(position, place.Lock.Enqueue(claim, Limits.Upgrades));
+            _store.MarkAwaited(place.Lock, claim);
             _contended.Add(place.Lock);
         }
 
-        if (_store.IsAlone(claim) || new WaitForGraph(_store.ClaimsOf, Limits.DeadlockSteps).FindCycle(claim.OwnerId) is not { } cycle
-            || !RefusesOnDeadlock(claim.Owner))
+        if (_store.IsAlone(claim) || FindCycle(claim.OwnerId) is not { } cycle || !RefusesOnDeadlock(claim.Owner))
         {
             Record(index, LockEventKind.Queued, claim);
             return new Queued(position);
@@ -67,6 +67,12 @@ internal partial class LockTable
         var text = DeadlockText.Of(cycle, describe);
         Record(new LockEvent(index, LockEventKind.Deadlocked, request.Name, claim.Owner, default, text));
         return new Deadlock(text);
+    }
+
+    private IReadOnlyList<WaitForGraph.Step>? FindCycle(OwnerId from)
+    {
+        var dependents = new Dependents(_store.AwaitedOf, from);
+        return new WaitForGraph(_store.ClaimsOf, Limits.DeadlockSteps, steps => RulesOutCycle(dependents, steps)).FindCycle(from);
     }
 
     private Answer? Refusal(Acquire request, Claim claim)
@@ -131,6 +137,7 @@ internal partial class LockTable
             place.Token = own.StrongestMode is { } best && NamedLock.Covers(best, place.Mode) ? own.Token : NextToken(index);
             LeaveQueue(place.Lock, claim);
             place.Lock.AddHolder(claim);
+            _store.MarkAwaited(place.Lock, claim);
             hasNotedLock |= _note?.Locks.Contains(place.Lock) == true;
         }
 

@@ -25,6 +25,9 @@ internal partial class LockTable
     /// <summary>Whether a request is refused if waiting would cause a deadlock.</summary>
     protected virtual bool RefusesOnDeadlock(RequestId waiter) => true;
 
+    /// <summary>Whether a search for a deadlock ends after these steps, because it cannot find one.</summary>
+    protected virtual bool RulesOutCycle(Dependents dependents, int steps) => dependents.RuleOutCycle(steps);
+
     /// <summary>Whether an operator ends a lock delay with the token in the request.</summary>
     /// <param name="kept">The token of the lost grant.</param>
     /// <param name="shown">The token in the operator's request.</param>

@@ -26,6 +26,12 @@ internal partial class LockTable
         _contended.UnionWith(locks.Where(named => named.First is not null));
         foreach (var claim in claims.OrderBy(c => c.Owner.Sequence))
             Add(claim);
+        foreach (var named in locks)
+        {
+            foreach (var waiter in named.Waiters)
+                _store.MarkAwaited(named, waiter);
+        }
+
         foreach (var delay in delays)
             _delays.Begin(delay);
         _delays.ClearChanges();

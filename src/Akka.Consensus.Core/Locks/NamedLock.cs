@@ -26,6 +26,9 @@ internal sealed class NamedLock(string name, int permits)
         /// <summary>What <see cref="Holders"/> hold together.</summary>
         public Holds Held { get; set; }
 
+        /// <summary>Of <see cref="Holders"/>, at most so many at the end were added after <see cref="TakeNewHolders"/>.</summary>
+        public int NewHolders { get; set; }
+
         public LinkedList<Claim>? Waiters { get; set; }
 
         public Dictionary<OwnerId, OwnerHolds>? HoldsByOwner { get; set; }
@@ -182,6 +185,18 @@ internal sealed class NamedLock(string name, int permits)
         part.Held += Holds.Of(claim.At(this));
     }
 
+    /// <summary>The holders that were added since the last call, and perhaps some others. This spares a caller the walk over all.</summary>
+    public IEnumerable<Claim> TakeNewHolders()
+    {
+        if (_soleHolder is { } sole)
+            yield return sole;
+        for (var node = _lists?.Holders?.Last; node is not null && _lists!.NewHolders > 0; node = node.Previous)
+        {
+            _lists.NewHolders--;
+            yield return node.Value;
+        }
+    }
+
     public void RemoveHolder(Claim claim)
     {
         ref var place = ref claim.At(this);
@@ -252,6 +267,7 @@ internal sealed class NamedLock(string name, int permits)
         _lists ??= new Lists();
         claim.NodesAt(this).HolderNode = (_lists.Holders ??= new LinkedList<Claim>()).AddLast(claim);
         _lists.Held += Holds.Of(claim.At(this));
+        _lists.NewHolders = Math.Min(_lists.NewHolders + 1, _lists.Holders.Count);
     }
 
     private void RemoveFromHolders(LinkedListNode<Claim> holder)

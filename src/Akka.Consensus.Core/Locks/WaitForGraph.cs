@@ -18,7 +18,8 @@ namespace Akka.Consensus.Core.Locks;
 /// </remarks>
 /// <param name="claimsOf">The claims of an owner.</param>
 /// <param name="mostSteps">How many claims, places and holders one search may look at.</param>
-internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> claimsOf, int mostSteps)
+/// <param name="isRuledOut">Given the steps so far, whether there is certainly no cycle. See <see cref="Dependents"/>.</param>
+internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> claimsOf, int mostSteps, Func<int, bool> isRuledOut)
 {
     private readonly Dictionary<OwnerId, Step> _reachedBy = [];
     private readonly Dictionary<NamedLock, HoldersSeen> _holders = [];
@@ -52,7 +53,7 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
         {
             foreach (var claim in claimsOf(waiter))
             {
-                if (++Steps > mostSteps)
+                if (++Steps > mostSteps || isRuledOut(Steps))
                     return null;
                 foreach (ref readonly var place in claim.IsHeld ? [] : claim.Places)
                 {
@@ -95,7 +96,7 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
         if (_holders.TryGetValue(named, out var seen))
             return seen;
         Steps += named.Holders.Count;
-        Claim[] holders = Steps > mostSteps ? [] : [.. named.Holders];
+        Claim[] holders = Steps > mostSteps || isRuledOut(Steps) ? [] : [.. named.Holders];
         if (holders.Zip(holders.Skip(1)).Any(next => named.WeightOf(next.First) < named.WeightOf(next.Second)))
             holders = [.. holders.OrderByDescending(named.WeightOf)];
         _holders.Add(named, seen = new HoldersSeen(holders));

@@ -54,7 +54,7 @@ public sealed class ManyClaimsSpec
     {
         const int each = 3000;
         var (named, claims) = Crowd(new NamedLock("x", 0), each, LockMode.Shared, LockMode.Exclusive);
-        var graph = new WaitForGraph(claims.Of, int.MaxValue);
+        var graph = new WaitForGraph(claims.Of, int.MaxValue, isRuledOut: _ => false);
 
         Assert.Null(graph.FindCycle(new OwnerId(new SessionId(2 * each), 1)));
 
@@ -67,7 +67,7 @@ public sealed class ManyClaimsSpec
     {
         const int each = 3000;
         var (_, claims) = Crowd(new NamedLock("x", 1_000_000), each, LockMode.Permits, LockMode.Permits);
-        var graph = new WaitForGraph(claims.Of, int.MaxValue);
+        var graph = new WaitForGraph(claims.Of, int.MaxValue, isRuledOut: _ => false);
 
         Assert.Null(graph.FindCycle(new OwnerId(new SessionId(2 * each), 1)));
 

@@ -4,12 +4,17 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Core.Tests.Locks;
 
 /// <summary>A lock table with its own log indexes and request numbers: the first request of session 1 is (1, 1).</summary>
-internal sealed class TableOfLocks(TableLimits? limits = null)
+internal sealed class TableOfLocks(LockTable table)
 {
     private readonly Dictionary<long, long> _sequences = [];
     private long _index;
 
-    public LockTable Table { get; } = new(limits ?? TableLimits.Standard);
+    public TableOfLocks(TableLimits? limits = null)
+        : this(new LockTable(limits ?? TableLimits.Standard))
+    {
+    }
+
+    public LockTable Table => table;
 
     public LogIndex Last => new(_index);
 
