@@ -96,7 +96,12 @@ public sealed class LockHandle : IAsyncDisposable
                     OnLost(LossReason.SessionEnded, by: null);
             }
 
-            return Volatile.Read(ref _ending) is Ending.Lost ? LockState.Lost : LockState.Released;
+            if (Volatile.Read(ref _ending) is not Ending.Lost)
+                return LockState.Released;
+
+            // The thread that found the loss may not have reported it yet.
+            Owner.OnLost();
+            return LockState.Lost;
         }
     }
 
@@ -110,6 +115,8 @@ public sealed class LockHandle : IAsyncDisposable
     internal Fencing.ForeignTokens? ForeignTokens => _actions.ForeignTokens;
 
     internal ClientRuntime Runtime => _lease.Runtime;
+
+    internal SessionLease Lease => _lease;
 
     internal SessionId Session => _lease.Session;
 
@@ -247,6 +254,7 @@ public sealed class LockHandle : IAsyncDisposable
     {
         if (Interlocked.CompareExchange(ref _ending, new Ending.Lost(new Loss(reason, by)), null) is not null)
             return;
+        Owner.OnLost();
         ClientInstruments.LockLost(reason, _actions.Group);
         OnChanged();
         TellOfLoss(_lost);
