@@ -4,6 +4,7 @@ using System.Text.Json;
 using Akka.Consensus.Benchmarks;
 using Akka.Consensus.Benchmarks.Bank;
 using Akka.Consensus.Benchmarks.Bank.Members;
+using Akka.Consensus.Benchmarks.Breadth;
 using Akka.Consensus.Benchmarks.Peers;
 using Akka.Consensus.Benchmarks.StateMachines;
 using Akka.Consensus.Cli;
@@ -100,6 +101,10 @@ machines.SetAction((parsed, stop) => Bystanders.RunAsync(parsed.GetValue(mebibyt
 var console = new Command("console", "Measure what an open console costs, and its first page with a million locks.") { seconds, rounds };
 console.SetAction((parsed, stop) => ConsoleCost.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 
+var rows = new Option<string>("--only") { Description = "Run the rows whose names match this regular expression." };
+var breadth = new Command("breadth", "Measure the processor time of each feature at two sizes, beside etcd.") { rows, rounds };
+breadth.SetAction((parsed, stop) => BreadthTable.RunAsync(parsed.GetValue(rows) ?? "", parsed.GetValue(rounds), stop));
+
 var micro = new Command("micro", "Measure the lock table, the codec and the journal with BenchmarkDotNet.");
 micro.SetAction(_ =>
 {
@@ -111,7 +116,7 @@ micro.SetAction(_ =>
 
 var root = new RootCommand("The benchmarks of Akka.Consensus, for Linux.")
 {
-    peers, BankCommand.Create(), scaling, machines, console, micro,
+    peers, BankCommand.Create(), scaling, machines, console, breadth, micro,
 };
 
 // After Ctrl+C, a benchmark needs time to stop its members and its database.

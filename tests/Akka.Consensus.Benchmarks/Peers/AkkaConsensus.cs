@@ -11,8 +11,11 @@ internal sealed class AkkaConsensus : LockService, IRestartable
         Path.GetFullPath("../../../../../src/Akka.Consensus.Cli/bin/Release/net11.0/akka-consensus", AppContext.BaseDirectory);
 
     private readonly LocalCluster _cluster;
+    private readonly string _settings;
 
-    public AkkaConsensus(int voters) => _cluster = LocalCluster.OnFreePorts(Folder, voters);
+    /// <param name="voters">The number of nodes.</param>
+    /// <param name="settings">Further HOCON for each node.</param>
+    public AkkaConsensus(int voters, string settings = "") => (_cluster, _settings) = (LocalCluster.OnFreePorts(Folder, voters), settings);
 
     public override string[] LockCommand => [Tool, "lock", "x", .. Contacts, "--", "true"];
 
@@ -54,6 +57,8 @@ internal sealed class AkkaConsensus : LockService, IRestartable
     protected override IEnumerable<string[]> Configure()
     {
         _cluster.Write();
+        foreach (var node in _cluster.Nodes)
+            File.AppendAllText(node.ConfigFile, _settings);
         return _cluster.Nodes.Select(n => new[] { Tool, "node", "--id", n.Id, "--data", n.Folder });
     }
 

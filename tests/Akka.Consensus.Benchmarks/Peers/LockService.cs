@@ -40,6 +40,9 @@ internal abstract class LockService : IDisposable
     /// <summary>Waits until a leader is elected.</summary>
     public async Task<Process> LeaderAsync(CancellationToken stop) => _members[await LeaderIndexAsync(stop)];
 
+    /// <summary>The CPU time of all members so far.</summary>
+    public double CpuMs() => _members.Sum(m => m.TotalProcessorTime.TotalMilliseconds);
+
     /// <summary>Measures the CPU time and context switches of all members while a task runs.</summary>
     public async Task<(double CpuMs, double Switches)> CostOfAsync(Task work)
     {
@@ -117,8 +120,6 @@ internal abstract class LockService : IDisposable
 
     /// <summary>The index of the leader; null if there is none yet.</summary>
     protected abstract Task<int?> FindLeaderAsync(CancellationToken stop);
-
-    private double CpuMs() => _members.Sum(m => m.TotalProcessorTime.TotalMilliseconds);
 
     // Counted per thread, because a thread's counter disappears when the thread ends.
     private Dictionary<string, long> Switches()
