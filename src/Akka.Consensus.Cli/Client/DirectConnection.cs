@@ -22,6 +22,9 @@ internal sealed class DirectConnection : IConnection
 
     public Locks.Session.SessionClient Session => _client.Session;
 
+    /// <inheritdoc cref="DirectClient.StartRequests"/>
+    public Client.RequestSender StartRequests() => _client.StartRequests();
+
     public string? FindProblem(Address contact) => _client.FindProblem(contact);
 
     /// <summary>Closes the session, which releases all its locks, and disconnects.</summary>

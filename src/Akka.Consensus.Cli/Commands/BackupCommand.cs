@@ -11,6 +11,8 @@ internal static class BackupCommand
 {
     private const string Standard = "-";
 
+    private static readonly TimeSpan DirectPatience = TimeSpan.FromSeconds(2);
+
     public static Command Create()
     {
         var (written, read) = (FileArgument(), FileArgument());
@@ -39,8 +41,7 @@ internal static class BackupCommand
         await using var stream = isOutput ? Terminal.OpenOutput() : OpenUnlessReplaced(path);
         var messages = isOutput ? Terminal.Error : Terminal.Out;
         var progress = json ? LineWriter.None : messages;
-        var backup = await ClusterQuery.AskAsync(access, (ClusterConnection connection, CancellationToken stop) =>
-            BackupReader.TakeAsync(new OperatorClient(Requests.Get(connection.System), ClusterQuery.Patience), progress.Line, stop));
+        var backup = await FetchAsync(access, progress);
         if (stream is null)
             BackupFile.Write(path, backup);
         else
@@ -48,6 +49,34 @@ internal static class BackupCommand
         if (stream is FileStream { CanSeek: true, Length: > 0 } file)
             DiskSync.File(file);
         return Describe(messages, path, backup, json);
+    }
+
+    /// <summary>
+    /// An ActorSystem takes longer to start than most backups take. But only it reaches nodes with <c>use-passive-connections = off</c>,
+    /// which never answer over a direct connection.
+    /// </summary>
+    private static async Task<Backup> FetchAsync(Access access, LineWriter progress)
+    {
+        var backup = await ClusterQuery.AskDirectlyAsync(access, async (direct, stop) =>
+            await IsAnsweredAsync(direct, stop) ? await FetchThroughAsync(direct.StartRequests(), stop) : null);
+        return backup ?? await ClusterQuery.AskAsync(access, (ClusterConnection connection, CancellationToken stop) =>
+            FetchThroughAsync(Requests.Get(connection.System), stop));
+
+        Task<Backup> FetchThroughAsync(RequestSender requests, CancellationToken stop) =>
+            BackupReader.TakeAsync(new OperatorClient(requests, ClusterQuery.Patience), progress.Line, stop);
+    }
+
+    private static async Task<bool> IsAnsweredAsync(DirectConnection direct, CancellationToken stop)
+    {
+        try
+        {
+            await direct.Session.StatusAsync(DirectPatience, stop);
+            return true;
+        }
+        catch (ConsensusUnavailableException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Opens a pipe, a device or an empty file. Null for a new file or an earlier backup: those get their name last.</summary>

@@ -19,7 +19,10 @@ internal static class ClusterQuery
     public static Option<bool> JsonOption() => new("--json") { Description = "Print one JSON object." };
 
     public static Task<T> AskAsync<T>(Access access, Func<IReplicatedLocks, CancellationToken, Task<T>> ask) =>
-        AskAsync(access, times => new DirectConnection(access, times), (connection, stop) => ask(connection.Locks, stop));
+        AskDirectlyAsync(access, (connection, stop) => ask(connection.Locks, stop));
+
+    public static Task<T> AskDirectlyAsync<T>(Access access, Func<DirectConnection, CancellationToken, Task<T>> ask) =>
+        AskAsync(access, times => new DirectConnection(access, times), ask);
 
     public static Task<T> AskAsync<T>(Access access, Func<ClusterConnection, CancellationToken, Task<T>> ask) =>
         AskAsync(access, times => ClusterConnection.Open(access, times), ask);

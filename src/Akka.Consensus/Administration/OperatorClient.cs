@@ -8,7 +8,7 @@ using Akka.Consensus.Core.StateMachines;
 namespace Akka.Consensus.Administration;
 
 /// <summary>Sends an operator's requests, and turns refusals into exceptions. Thread-safe.</summary>
-internal sealed class OperatorClient(Requests requests, TimeSpan timeout)
+internal sealed class OperatorClient(RequestSender requests, TimeSpan timeout)
 {
     private volatile string _leader = LockClient.AnyNode.Value;
 
@@ -41,7 +41,7 @@ internal sealed class OperatorClient(Requests requests, TimeSpan timeout)
     private async Task<T> AskAsync<T>(RoleAddress[] targets, string nobody, Func<ClientId, long, OperatorRequest> request,
         CancellationToken cancellation)
     {
-        var secret = requests.Settings.Client.OperatorSecret;
+        var secret = requests.Client.OperatorSecret;
         var reply = await requests.AskAsync(
             (client, number) => [.. targets.Select(to => new RequestTarget(to, request(client, number) with { Operator = secret }))],
             timeout, cancellation).ConfigureAwait(false);

@@ -28,7 +28,7 @@ internal static class MessageCodec
     /// that must start fast: loading the limits takes a tenth of a second. The limits protect voters, and a client trusts those anyway.
     /// </summary>
     /// <exception cref="SerializationException">The bytes are not a message.</exception>
-    public static Packet ReadAnswer(byte[] bytes) => PacketOf(Parse(Proto.Packet.Parser, bytes));
+    public static Packet ReadAnswer(ReadOnlySpan<byte> bytes) => PacketOf(Parse(Proto.Packet.Parser, bytes));
 
     /// <summary>Serializes a message between members of the cluster, including its receiver, before it is sealed.</summary>
     /// <param name="packet">The message.</param>
@@ -79,7 +79,7 @@ internal static class MessageCodec
         return proto.HasToNode ? packet with { ToNode = new NodeId(proto.ToNode) } : packet;
     }
 
-    private static T Parse<T>(MessageParser<T> parser, byte[] bytes)
+    private static T Parse<T>(MessageParser<T> parser, ReadOnlySpan<byte> bytes)
         where T : class, Google.Protobuf.IMessage<T>, new()
     {
         try

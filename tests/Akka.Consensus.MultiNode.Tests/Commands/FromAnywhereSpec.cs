@@ -63,6 +63,14 @@ public sealed class FromAnywhereSpec(SharedCluster shared) : IClassFixture<Share
     }
 
     [Fact]
+    public async Task A_backup_should_reach_a_node_that_does_not_answer_over_the_connection_of_a_client()
+    {
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => "akka.remote.use-passive-connections = off", nodes: 1);
+
+        Assert.Contains("bytes of state", await cluster.DoAsync("backup passive.backup"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_probe_of_the_port_should_be_answered_and_not_logged()
     {
         using var http = new HttpClient(new HttpClientHandler { UseProxy = false });

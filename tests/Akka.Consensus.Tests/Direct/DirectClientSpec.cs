@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Administration;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Direct;
 using Akka.Event;
@@ -42,6 +43,19 @@ public sealed class DirectClientSpec : TestBed
         await held.ReleaseAsync().WaitAsync(Patience);
 
         Assert.True((await next).Token > held.Token);
+    }
+
+    [Fact]
+    public async Task It_should_take_a_backup()
+    {
+        StartVoter();
+        using var client = Connect();
+        await LocksOf(client).Get("x").AcquireAsync(Patience);
+
+        var backup = await BackupReader.TakeAsync(new OperatorClient(client.StartRequests(), Patience), _ => { }, default);
+
+        Assert.True(backup.Snapshot.IsWhole);
+        Assert.True(backup.Snapshot.Index >= client.Session.Current.Seen);
     }
 
     [Fact(DisplayName = "It should keep its lock when the voter restarts")]

@@ -57,6 +57,6 @@ internal static class Frames
         Recipient.Path: var recipient,
         Content: { Serializer: ConsensusSerializer.Id, Manifest: ConsensusSerializer.PacketManifest } content,
     }
-        ? (MessageCodec.ReadAnswer(content.Message.ToByteArray()), recipient)
+        ? (MessageCodec.ReadAnswer(content.Message.Span), recipient)
         : null;
 }

@@ -10,6 +10,8 @@ namespace Akka.Consensus.Actors.Restoring;
 /// <summary>A backup as a file: a line that names the format, a protobuf message, and the SHA-256 of that message.</summary>
 internal static class BackupFile
 {
+    private const int WriteBufferBytes = 64 * 1024;
+
     private static ReadOnlySpan<byte> Header => "akka-consensus backup\n"u8;
 
     /// <summary>Writes the file, readable only by its owner. An earlier file stays until the new one is complete and on the disk.</summary>
@@ -44,10 +46,15 @@ internal static class BackupFile
             Snapshot = EventMapping.ToProto(backup.Snapshot),
             Registers = RegisterMapping.ToProto(ballot: null, backup.Registers),
             OmittedMaps = { backup.OmittedMaps },
-        }.ToByteArray();
+        };
         to.Write(Header);
-        to.Write(content);
-        to.Write(SHA256.HashData(content));
+
+        // Hashed on its way to the stream, so that a large state is not copied once more.
+        using var hash = SHA256.Create();
+        using (var hashed = new CryptoStream(to, hash, CryptoStreamMode.Write, leaveOpen: true))
+        using (var output = new CodedOutputStream(hashed, WriteBufferBytes, leaveOpen: true))
+            content.WriteTo(output);
+        to.Write(hash.Hash);
     }
 
     /// <summary>Whether a stream begins as a backup does.</summary>

@@ -18,7 +18,8 @@ namespace Akka.Consensus.Locks.Direct;
 /// </summary>
 internal sealed class DirectClient : ILockClientHost, IDisposable
 {
-    // The nodes see two actors, as with an ActorSystem.
+    // The nodes see the same actors as with an ActorSystem.
+    private const string RequestsPath = "/system/consensus-requests";
     private const string ShellPath = "/system/consensus-client";
     private const string SearchPath = "/system/consensus-contact";
 
@@ -31,6 +32,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     private readonly LockClientSettings _settings;
     private readonly KnownNodes _nodes;
     private readonly VoterSearch _search;
+    private volatile RequestClientShell? _requestShell;
     private TimeSpan _tickAt;
     private TimeSpan _searchAt;
     private bool _isStopping;
@@ -65,6 +67,14 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     public ILoggingAdapter Log => NoLogger.Instance;
 
     public NodeId? LocalLearner => null;
+
+    /// <summary>Prepares this client for the requests of an operator, which most commands do not need. Call it only once.</summary>
+    public RequestSender StartRequests() => new(_settings.Core, _settings.Runtime, _ended.Task, limit =>
+    {
+        _requestShell = new RequestClientShell(_settings.Core, _settings.Runtime, limit, Log,
+            (target, packet) => Send(_nodes.Choose(target.Node), packet, RequestsPath));
+        return Post;
+    });
 
     /// <inheritdoc cref="Connections.FindProblem"/>
     public string? FindProblem(NodeAddress node) => _connections.FindProblem(node);
@@ -139,10 +149,18 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
             case Tick:
                 TickConnections();
                 shell.Receive(message);
+                _requestShell?.Receive(message);
                 _tickAt = Clock.Now + _settings.TickInterval;
                 break;
             case Received answer when answer.Recipient.EndsWith(SearchPath, StringComparison.Ordinal):
                 _search.Receive(answer.Packet, answer.From);
+                break;
+            case Received answer when answer.Recipient.EndsWith(RequestsPath, StringComparison.Ordinal):
+                if (_requestShell is { } requests && _nodes.IsAuthentic(answer.Packet, answer.From, requests.Address))
+                    requests.Receive(answer.Packet);
+                break;
+            case RequestCall or CancelRequest:
+                _requestShell!.Receive(message);
                 break;
             case Received answer:
                 if (_nodes.IsAuthentic(answer.Packet, answer.From, shell.Address))
