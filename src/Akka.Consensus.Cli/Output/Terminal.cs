@@ -7,7 +7,10 @@ namespace Akka.Consensus.Cli;
 /// <summary>Standard output, standard error and standard input, and the variables that choose a command's cluster.</summary>
 internal static class Terminal
 {
-    private static readonly LineWriter StandardOut = new(Console.Out);
+    // Console.Out makes a system call for every 256 characters.
+    private static readonly LineWriter StandardOut = new(TextWriter.Synchronized(
+        new StreamWriter(Console.OpenStandardOutput(), Console.Out.Encoding, LineWriter.BlockLength) { AutoFlush = true }));
+
     private static readonly LineWriter StandardError = new(Console.Error);
     private static readonly AsyncLocal<Replacement?> Replaced = new();
 

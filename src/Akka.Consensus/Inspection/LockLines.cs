@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
@@ -12,7 +13,11 @@ internal static class LockLines
     public static IEnumerable<string> Of(IReadOnlyList<LockStatus> held) => Columns.Lines(
     [
         ["NAME", "HOLDER", "TOKEN", "WAITING", "MODE", "HOLDERS"],
-        .. held.Select(l => new[] { l.Name, l.Holder, l.Token.ToString(), $"{l.Waiting}", Words.Of(l.Mode, l.Permits), $"{l.Holders}" }),
+        .. held.Select(l => new[]
+        {
+            l.Name, l.Holder, l.Token.ToString(), l.Waiting.ToString(CultureInfo.InvariantCulture), Words.Of(l.Mode, l.Permits),
+            l.Holders.ToString(CultureInfo.InvariantCulture),
+        }),
     ]).Append($"Count: {held.Count} locks");
 
     public static IEnumerable<string> Of(LockDetails details) => Columns.Lines(
