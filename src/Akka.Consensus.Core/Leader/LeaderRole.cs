@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
@@ -464,6 +465,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             _heldUnder ??= Leader;
         else if (query.MayWait)
             query = query with { MayWait = false };
+
+        // The answer may return through any node of the group.
+        if (query is LockQuery { IsCompact: true } list && Membership.Level < Versions.Sixth)
+            query = list with { IsCompact = false };
         if (hasRoom)
             effects.Send(RoleAddress.Learner(self), new AnswerClient(at, query, questions.Learner.Begin()));
         else

@@ -12,6 +12,11 @@ namespace Akka.Consensus.Core.Locks;
 internal sealed record LockQuery(ClientId Client, long Id, string? Name, string After, bool IsLinearizable)
     : Query(Client, Id, IsLinearizable)
 {
+    /// <summary>
+    /// Whether the answer may use <see cref="HeldLock.Like"/>, and have as many locks as fit. A client or a relay of 1.0 would misread it.
+    /// </summary>
+    public bool IsCompact { get; init; }
+
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name)) && ResourceName.IsBounded(After);
 }
 
@@ -65,6 +70,11 @@ internal sealed record HeldLock(string Name, FencingToken Token, SessionId Sessi
 
     /// <summary>The caller of the first holder, if this node knows it. It is not replicated state.</summary>
     public Caller? Caller { get; init; }
+
+    /// <summary>
+    /// The position, from 1, of an earlier lock in the answer that differs only in its name and token; 0 for none. Only those two are sent.
+    /// </summary>
+    public int Like { get; init; }
 }
 
 /// <summary>The answer to <see cref="LockQuery"/>.</summary>

@@ -23,11 +23,15 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
     private LockQueryAnswer Answer(LockQuery query)
     {
         var (page, bytes, looked, upTo) = (new List<HeldLock>(), 0, 0, query.After);
+        var (positions, mostItems) = (new Dictionary<HeldLock, int>(), query.IsCompact ? int.MaxValue : limits.MaxPageItems);
         foreach (var (name, view) in locks.Scan(query.Name, query.After))
         {
             var held = view is { } found ? Describe(found) : null;
+            if (held is not null && query.IsCompact)
+                held = ReferToEarlier(held, page.Count + 1, positions);
             bytes += held is null ? 0 : SizeOf(held);
-            if (looked++ == limits.MaxScanned || (held is not null && IsFull(page.Count, bytes)))
+            var isFull = page.Count == mostItems || (page.Count > 0 && bytes > _pageBytes);
+            if (looked++ == limits.MaxScanned || (held is not null && isFull))
                 return new LockQueryAnswer(query.Id, page, IsComplete: false) { UpTo = upTo };
             if (held is not null)
                 page.Add(held);
@@ -99,7 +103,15 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
 
     private string ClientOf(SessionId session) => locks.Usage.ClientOf(session).Value ?? "";
 
-    private bool IsFull(int count, int bytes) => count == limits.MaxPageItems || (count > 0 && bytes > _pageBytes);
+    private static HeldLock ReferToEarlier(HeldLock held, int position, Dictionary<HeldLock, int> positions)
+    {
+        var rest = held with { Name = "", Token = default };
+        if (positions.TryGetValue(rest, out var earlier))
+            return held with { Like = earlier };
+        positions.Add(rest, position);
+        return held;
+    }
 
-    private static int SizeOf(HeldLock held) => WireSize.Of(6, held.Name, held.Holder, held.Value) + (held.Caller?.Size ?? 0);
+    private static int SizeOf(HeldLock held) => held.Like > 0 ? WireSize.Of(2, held.Name)
+        : WireSize.Of(6, held.Name, held.Holder, held.Value) + (held.Caller?.Size ?? 0);
 }

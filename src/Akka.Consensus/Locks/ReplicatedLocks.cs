@@ -132,8 +132,9 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         var after = "";
         while (true)
         {
-            var page = await Client.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, name, after, IsLinearizable: true),
-                consistency, timeout, cancellationToken).ConfigureAwait(false);
+            var page = await Client.AskAsync<LockQueryAnswer>(
+                id => new LockQuery(default, id, name, after, IsLinearizable: true) { IsCompact = true }, consistency, timeout,
+                cancellationToken).ConfigureAwait(false);
             found.AddRange(page.Locks.Select(StatusMapping.Of));
             if (page.IsComplete || string.CompareOrdinal(page.UpTo, after) <= 0)
                 return found;

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
@@ -87,7 +88,7 @@ internal static class AnswerMapping
 
     public static IMessage Read(Proto.Packet from) => from.BodyCase switch
     {
-        Body.LockQueryAnswer => new LockQueryAnswer(from.LockQueryAnswer.Id, [.. from.LockQueryAnswer.Locks.Select(FromProto)],
+        Body.LockQueryAnswer => new LockQueryAnswer(from.LockQueryAnswer.Id, FromProto(from.LockQueryAnswer.Locks),
             from.LockQueryAnswer.IsComplete)
         {
             UpTo = from.LockQueryAnswer.UpTo,
@@ -131,6 +132,8 @@ internal static class AnswerMapping
 
     private static Proto.HeldLock ToProto(HeldLock held)
     {
+        if (held.Like > 0)
+            return new Proto.HeldLock { Name = held.Name, Token = held.Token.Value, Like = held.Like };
         var proto = new Proto.HeldLock
         {
             Name = held.Name,
@@ -146,6 +149,20 @@ internal static class AnswerMapping
         if (held.Value is { } value)
             proto.Value = value;
         return proto;
+    }
+
+    private static List<HeldLock> FromProto(Google.Protobuf.Collections.RepeatedField<Proto.HeldLock> page)
+    {
+        var locks = new List<HeldLock>(page.Count);
+        foreach (var held in page)
+        {
+            if (held.Like < 0 || held.Like > locks.Count)
+                throw new SerializationException("A lock in a list refers to one that is not before it. The message is refused.");
+            locks.Add(held.Like == 0 ? FromProto(held)
+                : locks[held.Like - 1] with { Name = held.Name, Token = new FencingToken(held.Token), Like = held.Like });
+        }
+
+        return locks;
     }
 
     private static HeldLock FromProto(Proto.HeldLock held) =>

@@ -21,6 +21,7 @@ internal static class QueryMapping
                     Id = q.Id,
                     After = q.After,
                     IsLinearizable = q.IsLinearizable,
+                    IsCompact = q.IsCompact,
                 };
                 if (q.Name is { } only)
                     to.LockQuery.Name = only;
@@ -92,6 +93,7 @@ internal static class QueryMapping
             from.LockQuery.HasName ? from.LockQuery.Name : null, from.LockQuery.After, from.LockQuery.IsLinearizable)
         {
             IsForwarded = from.LockQuery.IsForwarded,
+            IsCompact = from.LockQuery.IsCompact,
         },
         Body.QueueQuery =>
             new QueueQuery(new ClientId(from.QueueQuery.Client), from.QueueQuery.Id, from.QueueQuery.Name, from.QueueQuery.IsLinearizable)

@@ -101,7 +101,44 @@ public sealed class AnswerSizeSpec : IDisposable
         Assert.Equal([128, Count - 128], pages.Select(p => p.Locks.Count));
     }
 
+    [Theory]
+    [InlineData(3000, 0)]
+    [InlineData(300, ResourceName.MaxBytes)]
+    public void Compact_pages_should_fit_and_arrive_with_the_same_locks(int count, int nameLength)
+    {
+        var acquires = Enumerable.Range(1, count).Select(i => new SessionRequest(new SessionId(1 + i % 3), 1 + (i - 1) / 3, (i - 1) / 3,
+            new Acquire($"{i}".PadRight(nameLength, 'x'), Waits: true)
+            {
+                Mode = i % 5 == 0 ? LockMode.Shared : LockMode.Exclusive,
+                Value = i % 7 == 0 ? $"value {i % 4}" : null,
+                Caller = Caller.Of(i % 11 == 0 ? "label" : null, trace: null, $"node {i % 3}"),
+            }));
+        Choose([Open(0), Open(1), Open(2), .. acquires]);
+
+        var (plain, compact) = (List(isCompact: false), List(isCompact: true));
+
+        Assert.Equal(count, plain.Sum(page => page.Locks.Count));
+        Assert.Equal(plain.SelectMany(page => page.Locks), compact.SelectMany(page => page.Locks).Select(held => held with { Like = 0 }));
+        Assert.InRange(compact.Count, 1, 5);
+
+        List<LockQueryAnswer> List(bool isCompact) => Pages<LockQueryAnswer>(
+            last => new LockQuery(Asker, 1, null, last?.UpTo ?? "", IsLinearizable: false) { IsCompact = isCompact }, a => a.IsComplete)
+            .ConvertAll(Transmit);
+    }
+
+    [Fact]
+    public void A_lock_that_is_like_no_earlier_one_should_be_refused()
+    {
+        var first = new HeldLock("a", new FencingToken(1), new SessionId(1), "host", 0);
+
+        Assert.Throws<System.Runtime.Serialization.SerializationException>(() =>
+            Transmit(new LockQueryAnswer(1, [first, first with { Like = 2 }], IsComplete: true)));
+    }
+
     public void Dispose() => _system.Dispose();
+
+    private static LockQueryAnswer Transmit(LockQueryAnswer page) =>
+        (LockQueryAnswer)MessageCodec.ReadPacket(MessageCodec.Write(new Packet(RoleAddress.Learner(Self), page))).Message;
 
     private static string NameOf(int i) => $"{i:000}" + new string('x', ResourceName.MaxBytes - 3);
 
