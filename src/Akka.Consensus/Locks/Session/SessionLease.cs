@@ -110,7 +110,8 @@ internal sealed class SessionLease : IDisposable
         cause ??= Runtime.Now >= Deadline
             ? "has expired, because no leader confirmed it within session-ttl (no quorum, a network failure, or a pause of this process)"
             : "was closed by the group";
-        Log?.Ended(Session, cause, [.. handles.Where(h => h.Loss?.Reason == LossReason.SessionEnded).SelectMany(h => h.Tokens.Keys)]);
+        var names = handles.Where(h => h.Loss?.Reason == LossReason.SessionEnded).SelectMany(h => h.Tokens.Keys);
+        Log?.Ended(Session, cause, [.. names.Distinct()]);
     }
 
     /// <summary>Marks all handles as lost, although the session is not closed yet.</summary>
