@@ -48,8 +48,8 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
 
     /// <summary>The partitions that have an owner. Outlasts an outage.</summary>
     public async Task<HashSet<int>> ListOwnedAsync(CancellationToken stop) =>
-        [.. (await ListAsync(name.Start, stop).ConfigureAwait(false)).Select(held => PartitionName.PartitionOf(held.Name))
-            .OfType<int>()];
+        [.. (await ListAsync(name.Start, isLong: true, stop).ConfigureAwait(false))
+            .Select(held => PartitionName.PartitionOf(held.Name)).OfType<int>()];
 
     /// <summary>Reports the replicas now, and again after each change of the worker's locks. Ends only with an exception.</summary>
     public async Task FollowAsync(Action<ReplicaView> report, CancellationToken stop)
@@ -79,7 +79,7 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
 
     private async Task<ReplicaView> ReadReplicasAsync(CancellationToken stop)
     {
-        var held = await ListAsync(name.AfterPartitions, stop).ConfigureAwait(false);
+        var held = await ListAsync(name.AfterPartitions, isLong: false, stop).ConfigureAwait(false);
         List<FencingToken> replicas = [.. held.Where(one => name.IsReplica(one.Name)).Select(one => one.Token)];
         if (held.Find(one => one.Name == name.Semaphore) is not { } semaphore)
             return new ReplicaView(replicas, OtherCount: null, Owned: 0);
@@ -111,13 +111,14 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
         AskAsync<EventQueryAnswer>(
             id => new EventQuery(default, id, after, name.Semaphore, IsLinearizable: true) { MayWait = mayWait }, stop);
 
-    /// <summary>The worker's held locks after a name.</summary>
-    private async Task<List<HeldLock>> ListAsync(string after, CancellationToken stop)
+    /// <summary>The worker's held locks after a name. Other locks fill the last page, so a short list gets small pages.</summary>
+    private async Task<List<HeldLock>> ListAsync(string after, bool isLong, CancellationToken stop)
     {
         var (found, start) = (new List<HeldLock>(), name.Start);
         while (true)
         {
-            var page = await AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, Name: null, after, IsLinearizable: true), stop)
+            var page = await AskAsync<LockQueryAnswer>(
+                id => new LockQuery(default, id, Name: null, after, IsLinearizable: true) { IsCompact = isLong }, stop)
                 .ConfigureAwait(false);
             found.AddRange(page.Locks.Where(held => held.Name.StartsWith(start, StringComparison.Ordinal)));
             if (page.IsComplete || !page.UpTo.StartsWith(start, StringComparison.Ordinal))
