@@ -6,8 +6,9 @@ namespace Akka.Consensus.Feeds;
 /// <summary>Follows a history with one query, which waits at a node, and passes the changes on to its subscriptions. Thread-safe.</summary>
 /// <remarks>
 /// A subscription gets every change of its topic from its admission to its end. The feed never reads backwards, never waits for a watch,
-/// and repairs no gap. Instead it drops a subscription that has too many unread changes, and all subscriptions if the history does not
-/// continue. Their watches subscribe again, and read what lies between by themselves: see <see cref="Follower{TPosition, TContent}"/>.
+/// and repairs no gap. Instead it drops a subscription that has too many unread changes or holds up the others, and all subscriptions if
+/// the history does not continue. Their watches subscribe again, and read what lies between by themselves: see
+/// <see cref="Follower{TPosition, TContent}"/>.
 /// </remarks>
 /// <param name="source">Sends the queries.</param>
 /// <param name="level">The consistency of the queries.</param>
@@ -20,6 +21,10 @@ internal sealed class Feed<TPosition, TContent>(FeedSource<TPosition, TContent> 
     private const int MaxUnreadBytes = 128 * 1024;
     private const int BytesPerChange = 100;
 
+    // After this many incomplete pages in a row, a subscription that has this much of a page holds up the others.
+    private const int MaxPagesBehind = 4;
+    private const int BusyBytes = 8 * 1024;
+
     private readonly Lock _gate = new();
     private readonly HashSet<Subscription<TPosition, TContent>> _joining = [];
     private readonly Subscribers<Subscription<TPosition, TContent>> _subscribers = new();
@@ -27,6 +32,7 @@ internal sealed class Feed<TPosition, TContent>(FeedSource<TPosition, TContent> 
     // The subscribers have all changes up to this position of this epoch. Without subscribers, they have no meaning.
     private TPosition _position;
     private int _epoch;
+    private int _pagesBehind;
 
     // Completed when somebody wants to join, or the last subscriber has left. Null while the loop does not run.
     private TaskCompletionSource? _interrupted;
@@ -228,7 +234,7 @@ internal sealed class Feed<TPosition, TContent>(FeedSource<TPosition, TContent> 
 
     private void Deliver(FeedPage<TPosition, TContent> page)
     {
-        HashSet<Subscription<TPosition, TContent>> reached = [];
+        Dictionary<Subscription<TPosition, TContent>, int> reached = [];
 
         // The held query may have begun before the present position.
         foreach (var change in page.Changes.Where(change => change.Position.CompareTo(_position) > 0))
@@ -236,20 +242,37 @@ internal sealed class Feed<TPosition, TContent>(FeedSource<TPosition, TContent> 
             foreach (var subscription in _subscribers.Of(change.Name))
             {
                 subscription.Changes.Add(change);
-                subscription.Bytes += change.Size + BytesPerChange;
-                reached.Add(subscription);
+                reached[subscription] = reached.GetValueOrDefault(subscription) + change.Size + BytesPerChange;
             }
         }
 
         if (page.UpTo.CompareTo(_position) > 0)
             _position = page.UpTo;
-        foreach (var subscription in reached)
+        foreach (var (subscription, bytes) in reached)
         {
+            subscription.Bytes += bytes;
             if (subscription.Bytes > MaxUnreadBytes)
                 Drop(subscription);
             else
                 Wake(subscription);
         }
+
+        _pagesBehind = page.IsComplete ? 0 : Math.Min(_pagesBehind + 1, MaxPagesBehind);
+        if (_pagesBehind == MaxPagesBehind)
+            Shed([.. reached.Where(one => one.Value >= BusyBytes).Select(one => one.Key)]);
+    }
+
+    /// <summary>
+    /// Their names change faster than the feed reads. The other watches would fall out of the history with them, and no new one could
+    /// start. If there are no others, sharing the pages is cheaper.
+    /// </summary>
+    private void Shed(HashSet<Subscription<TPosition, TContent>> busy)
+    {
+        if (busy.Count == 0 || (_joining.Count == 0 && _subscribers.All.All(busy.Contains)))
+            return;
+        foreach (var subscription in busy)
+            Drop(subscription);
+        _subscribers.Narrow();
     }
 
     private void Drop(Subscription<TPosition, TContent> subscription)

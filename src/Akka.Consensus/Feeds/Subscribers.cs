@@ -59,6 +59,9 @@ internal sealed class Subscribers<T>
         _isTooWide = true;
     }
 
+    /// <summary>Makes the next selection leave out the topics that have left, however recently it was computed.</summary>
+    public void Narrow() => _common = null;
+
     /// <summary>Those who follow a name, or a prefix of it.</summary>
     public IEnumerable<T> Of(string name)
     {

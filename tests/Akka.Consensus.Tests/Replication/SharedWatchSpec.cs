@@ -151,6 +151,50 @@ public sealed class SharedWatchSpec
     });
 
     [Fact]
+    public void A_busy_watch_should_not_make_a_quiet_one_miss_changes() => ConsensusSimulation.Run(Options(), async sim =>
+    {
+        var (watcher, writer) = (sim.Process("watcher"), sim.Process("writer").Map("m"));
+        var (written, reports) = (new List<(MapChangeKind, long)>(), new List<(MapChangeKind, long)>());
+        await using var quiet = await StartAsync(watcher.Map("m").WatchAsync("quiet"));
+        watcher.Run(async process =>
+        {
+            await foreach (var change in process.Map("m").WatchAsync("busy"))
+                Assert.Empty(change.Removed);
+        });
+
+        // A page has room for one of these values, so the writes outrun the reads by more than the history holds.
+        for (var i = 0; i < 30; i++)
+        {
+            var busy = Task.WhenAll(Enumerable.Range(0, 24).Select(_ => writer.PutAsync("busy", Large)));
+            written.Add((MapChangeKind.Changed, await writer.PutAsync("quiet", default)));
+            await busy;
+        }
+
+        while (quiet.Current.Version < written[^1].Item2 && await quiet.MoveNextAsync())
+            reports.Add((quiet.Current.Kind, quiet.Current.Version));
+        Assert.Equal(written, reports);
+    });
+
+    [Fact]
+    public void Watches_of_one_busy_key_should_keep_sharing_their_query() => ConsensusSimulation.Run(Options(), async sim =>
+    {
+        const int Watches = 10, Writes = 24;
+        var (watcher, writer, reports) = (sim.Process("watcher"), sim.Process("writer").Map("m"), 0);
+        watcher.Run(process => Task.WhenAll(Enumerable.Range(0, Watches).Select(async _ =>
+        {
+            await foreach (var change in process.Map("m").WatchAsync("busy"))
+                reports++;
+        })));
+        await sim.UntilAsync("all have started", () => reports == Watches);
+        var traffic = Traffic.Of(sim);
+
+        await Task.WhenAll(Enumerable.Range(0, Writes).Select(_ => writer.PutAsync("busy", Large)));
+        await sim.UntilAsync("all is reported", () => reports == Watches * (1 + Writes));
+
+        Assert.InRange(traffic.Queries, 1, 2 * Writes);
+    });
+
+    [Fact]
     public void A_causal_watch_should_start_with_its_token() => ConsensusSimulation.Run(Options(), async sim =>
     {
         var (map, writer) = (sim.Process("watcher").Map("m"), sim.Process("writer").Map("m"));
