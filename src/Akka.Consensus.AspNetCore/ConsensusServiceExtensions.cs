@@ -43,7 +43,10 @@ public static class ConsensusServiceExtensions
             .Validate(_ => services.Count(service => service.ServiceType == typeof(AkkaConfigurationBuilder)) == 1, SecondSystem)
             .ValidateOnStart();
         services.AddHealthChecks();
-        services.AddSingleton<IStartupFilter, Probes>().AddReplicatedLocks().AddReplicatedMaps();
+        services.AddReplicatedLocks().AddReplicatedMaps();
+
+        // Before the filter of AllowedHosts, which would refuse a probe that calls the replica's IP address.
+        services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, Probes>());
         var name = section[nameof(ReplicaOptions.SystemName)] is [_, ..] given ? given : UsualSystemName;
         return services.AddAkka(name, (akka, provider) =>
         {
@@ -51,8 +54,10 @@ public static class ConsensusServiceExtensions
             OptionsBinder.Fill(section, options, replica);
             configure?.Invoke(options);
             AddCommon(akka, replica);
+            var environment = provider.GetRequiredService<IHostEnvironment>();
             if (replica.Development == true)
             {
+                RefuseProduction(environment, Key(nameof(replica.Development)));
                 akka.WithConsensusForDevelopment(own => CopyForDevelopment(options, own));
                 return;
             }
@@ -60,13 +65,23 @@ public static class ConsensusServiceExtensions
             if (options.InDatabase == false)
                 throw new ConsensusConfigurationException($"AddConsensus needs the database. Remove {Key(nameof(options.InDatabase))}.");
             options.InDatabase = true;
-            replica.Listen(akka, provider.GetRequiredService<IHostEnvironment>().IsDevelopment(), Key);
+            replica.Listen(akka, environment.IsDevelopment(), Key);
             SeatTables.Add(akka, database, connectionString, replica, Key);
             HostSetup.Of(akka).Sections.Add(section.Path);
             akka.WithClustering().WithConsensus(options).WithConsensusClustering();
         });
 
         string Key(string option) => ConfigurationPath.Combine(section.Path, option);
+    }
+
+    // The refusal of WithConsensusForDevelopment recommends calls that this application cannot make.
+    private static void RefuseProduction(IHostEnvironment environment, string key)
+    {
+        if (environment.IsProduction())
+        {
+            throw new ConsensusConfigurationException($"Remove {key} in the environment Production, because each replica would grant "
+                + "every lock. For development, set DOTNET_ENVIRONMENT=Development. In a test, call UseEnvironment(\"Testing\").");
+        }
     }
 
     private static void AddCommon(AkkaConfigurationBuilder akka, ReplicaOptions replica)

@@ -19,10 +19,11 @@ internal static class SeatTables
         }
 
         var prefix = replica.TablePrefix ?? "";
-        if (prefix.Length > MaxPrefixLength || !prefix.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_'))
+        if (prefix.Length > MaxPrefixLength || prefix is [>= '0' and <= '9', ..]
+            || !prefix.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_'))
         {
-            throw new ConsensusConfigurationException(
-                $"{key(nameof(replica.TablePrefix))} must have at most {MaxPrefixLength} lower-case letters, digits or '_'.");
+            throw new ConsensusConfigurationException($"{key(nameof(replica.TablePrefix))} must have at most {MaxPrefixLength} lower-case "
+                + "letters, digits or '_', and must not begin with a digit.");
         }
 
         // The plugin's script for MySQL needs this option. A later value in the application's string takes precedence.

@@ -35,8 +35,9 @@ public sealed class WithoutAkkaSpec : IDisposable
     [InlineData("Host=127.0.0.1 Prot=1", "Consensus:Prot is not an option")]
     [InlineData("Host=127.0.0.1 InDatabase=false", "Remove Consensus:InDatabase")]
     [InlineData("Host=127.0.0.1 TablePrefix=a;b", "Consensus:TablePrefix must have")]
+    [InlineData("Host=127.0.0.1 TablePrefix=1_", "Consensus:TablePrefix must have")]
     [InlineData("Host=shop.invalid", "without mutual TLS")]
-    [InlineData("Development=true", "cannot run in the environment Production")]
+    [InlineData("Development=true", "Remove Consensus:Development")]
     public async Task An_unsafe_or_invalid_section_should_be_refused_at_the_start(string settings, string words)
     {
         await using var app = Build("Production", settings, Database);
@@ -81,6 +82,19 @@ public sealed class WithoutAkkaSpec : IDisposable
         await UntilAsync(async () => await StatusAsync(app, "/consensus/ready") == HttpStatusCode.OK);
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(app, "/consensus/live"));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(app, "/ready"));
+        await app.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_probes_should_answer_at_an_address_that_is_not_among_the_allowed_hosts()
+    {
+        await using var app = Build("Testing", "Development=true", connectionString: null,
+            services => services.AddHostFiltering(filter => filter.AllowedHosts = ["shop.example"]));
+
+        await app.StartAsync();
+
+        Assert.Equal(HttpStatusCode.BadRequest, await StatusAsync(app, "/"));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(app, "/consensus/live"));
         await app.StopAsync();
     }
 
