@@ -112,17 +112,17 @@ internal class PartitionPlan(int count)
         (_isListStale, _retryAt) = (true, now + RetryInterval);
         if (refusal != PartitionRefusal.OverLimit)
             return;
-        _overLimit = FailureStreak.Extend(_overLimit, now);
+        _overLimit = FailureStreak.Extend(_overLimit, now, run: TimeSpan.Zero);
         if (_overLimit.Value.HasLasted(PatienceAt(now), now))
             Participation.Withdraw(now);
     }
 
-    /// <summary>A partition's worker has thrown, and will be restarted.</summary>
-    public void Failed(TimeSpan now, int partition)
+    /// <summary>A partition's worker has thrown after a run of this length, and will be restarted.</summary>
+    public void Failed(TimeSpan now, int partition, TimeSpan run)
     {
         if (!IsRunning(partition))
             return;
-        _failures[partition] = FailureStreak.Extend(_failures.TryGetValue(partition, out var streak) ? streak : null, now);
+        _failures[partition] = FailureStreak.Extend(_failures.TryGetValue(partition, out var streak) ? streak : null, now, run);
 
         // Counting takes time, and workers that keep failing call this again.
         if (now < _judgeAt)

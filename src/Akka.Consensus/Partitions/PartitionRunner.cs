@@ -180,11 +180,11 @@ internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, 
         await worker.RunAsync(work, Failed, () => Post(() => _log.Late(partition))).ConfigureAwait(false);
         Post(() => plan.Ended(partition));
 
-        void Failed(Exception failure)
+        void Failed(Exception failure, TimeSpan run)
         {
             instruments.Failed();
             Post(() => _log.Failed(partition, failure));
-            PostFor(partition, worker, () => plan.Failed(Runtime.Now, partition));
+            PostFor(partition, worker, () => plan.Failed(Runtime.Now, partition, run));
         }
     }
 

@@ -23,9 +23,9 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
 
     /// <summary>Completes when the work was cancelled and has ended. Never throws.</summary>
     /// <param name="work">The application's work.</param>
-    /// <param name="failed">Reports an exception of the work.</param>
+    /// <param name="failed">Reports an exception of the work, and how long that run took.</param>
     /// <param name="late">Reports that the work ignores its cancellation.</param>
-    public async Task RunAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception> failed, Action late)
+    public async Task RunAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception, TimeSpan> failed, Action late)
     {
         // The link cancels the work after a loss even if the thread pool is exhausted.
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(held.Lost);
@@ -42,7 +42,7 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
         await Runtime.WaitAsync(running, held.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static async Task CancelAsync(CancellationTokenSource source, Action<Exception> failed)
+    private static async Task CancelAsync(CancellationTokenSource source, Action<Exception, TimeSpan> failed)
     {
         try
         {
@@ -50,11 +50,12 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
         }
         catch (AggregateException ofCallbacks)
         {
-            failed(ofCallbacks);
+            failed(ofCallbacks, TimeSpan.Zero);
         }
     }
 
-    private async Task RepeatAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception> failed, CancellationToken ended)
+    private async Task RepeatAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception, TimeSpan> failed,
+        CancellationToken ended)
     {
         var delay = new RetryDelay(FirstDelay, LongestDelay, Runtime.Random);
 
@@ -73,7 +74,7 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
             }
             catch (Exception failure)
             {
-                failed(failure);
+                failed(failure, Runtime.Now - begun);
             }
 
             if (Runtime.Now - begun > LongestDelay)

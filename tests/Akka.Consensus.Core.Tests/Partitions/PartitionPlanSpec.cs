@@ -58,7 +58,7 @@ public sealed class PartitionPlanSpec
     public void A_failing_worker_should_be_given_up_before_the_others()
     {
         RunAll();
-        _plan.Failed(_now, 0);
+        _plan.Failed(_now, 0, run: TimeSpan.Zero);
 
         _plan.See([Own, Younger], otherCount: null);
 
@@ -149,6 +149,23 @@ public sealed class PartitionPlanSpec
         Assert.False(_plan.Participation.IsWithdrawn);
     }
 
+    [Theory]
+    [InlineData(4, false)]
+    [InlineData(10, true)]
+    public void Failures_after_long_runs_should_count_only_after_minutes(int rounds, bool withdraws)
+    {
+        RunHalf();
+        var run = TimeSpan.FromSeconds(40);
+
+        for (var i = 0; i < rounds; i++, _now += run)
+        {
+            _plan.Failed(_now, 0, run);
+            _plan.Failed(_now, 1, run);
+        }
+
+        Assert.Equal(withdraws, _plan.Participation.IsWithdrawn);
+    }
+
     [Fact]
     public void The_last_replica_should_not_withdraw()
     {
@@ -203,7 +220,7 @@ public sealed class PartitionPlanSpec
         for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end; _now += TimeSpan.FromSeconds(2))
         {
             for (var partition = 0; partition < workers; partition++)
-                _plan.Failed(_now, partition);
+                _plan.Failed(_now, partition, run: TimeSpan.Zero);
         }
     }
 }
