@@ -14,7 +14,7 @@ internal class RequestSender
 
     /// <param name="client">The settings.</param>
     /// <param name="runtime">Completes the tasks.</param>
-    /// <param name="ended">Completes when the host has stopped for good.</param>
+    /// <param name="ended">Completes when the host has stopped permanently.</param>
     /// <param name="start">Starts the host of a <see cref="RequestClientShell"/>, and returns how to post a message to it.</param>
     public RequestSender(ClientSettings client, ClientRuntime runtime, Task ended, Func<CallLimit, Action<object>> start)
     {

@@ -17,7 +17,7 @@ internal sealed class Follower<TPosition, TContent>(Feed<TPosition, TContent> fe
     // The last position from which the watch was told to read by itself.
     private TPosition? _readFrom;
 
-    /// <summary>Begins anew at the present. Waits during an outage.</summary>
+    /// <summary>Begins again at the present. Waits during an outage.</summary>
     /// <returns>The present position, and its epoch.</returns>
     public async Task<(TPosition Position, int Epoch)> JoinAsync(CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ namespace Akka.Consensus.Feeds;
 /// </summary>
 internal sealed class Subscribers<T>
 {
-    // The selection is computed anew from all topics at most this often because some have left. Until then it is only too wide.
+    // The selection is computed again from all topics at most this often because some have left. Until then it is only too wide.
     private static readonly TimeSpan NarrowingInterval = TimeSpan.FromSeconds(1);
 
     // No set is empty.
@@ -19,7 +19,7 @@ internal sealed class Subscribers<T>
     // How many keys of _ofPrefix have each length.
     private readonly Dictionary<int, int> _prefixLengths = [];
 
-    // Both cover all topics, and may cover some that have left. _common is null if both must be computed anew.
+    // Both cover all topics, and may cover some that have left. _common is null if both must be computed again.
     private Topic? _common;
     private NameFilter _filter = new(0);
 
