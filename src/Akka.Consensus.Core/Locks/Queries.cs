@@ -39,6 +39,7 @@ internal sealed record EventQuery(ClientId Client, long Id, EventPosition? After
     public Value? Filter { get; init; }
 
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name))
+        && Filter is not { Bytes.Length: > NameFilter.MaxAcceptedBytes }
         && (After is not { } after || Command.IsInRange(after.Index.Value) && Command.IsInRange(after.Part));
 }
 

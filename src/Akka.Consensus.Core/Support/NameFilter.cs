@@ -15,6 +15,9 @@ internal sealed class NameFilter
     /// <summary>The most names for which a filter is worth sending. With that many, it passes one in six of the other names.</summary>
     public const int MaxNames = 32 * 1024;
 
+    /// <summary>The largest filter that a node reads from a message.</summary>
+    public const int MaxAcceptedBytes = 32 * 1024;
+
     private const int MaxLength = 512;
     private const int LengthBytes = MaxLength / 8 + 1;
     private const int MinBytes = 32;
