@@ -18,6 +18,9 @@ public sealed class WithoutIcuSpec
         Assert.Equal(150, await PayAsync(cluster, "1,50"));
 
         await MoveAsync(cluster, hasIcu: false);
+
+        // Otherwise the short timeout could end during the node's start, with an unknown outcome for a command that was never stored.
+        await cluster.GrantAsync("the node is back");
         var refusal = await Record.ExceptionAsync(() => PayAsync(cluster, "1,50", TimeSpan.FromSeconds(5)));
         await cluster.UntilLoggedAsync("node-1", "It has used what is missing");
         await cluster.GrantAsync("a snapshot follows");
