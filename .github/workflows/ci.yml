@@ -73,7 +73,7 @@ jobs:
     steps:
       - run: test "$RESULT" = success
 
-  # The README's two commands. docs/reference/platforms.md says on which platforms they have run.
+  # The README's two commands. docs/reference/hosting.md says which platforms are supported.
   readme:
     strategy:
       fail-fast: false

@@ -1,4 +1,4 @@
-# See docs/operations/kubernetes.md.
+# See docs/operations/deploy.md#the-helm-chart.
 
 # Build it from the Dockerfile beside this chart, and push it to a registry of yours.
 image:
@@ -44,7 +44,7 @@ persistence:
 config: ""
 
 # The memory is for the group's quota of locks: 640 MiB, two snapshots of them, and the process. A group with few locks needs only 512Mi.
-# Maps need more: see docs/reference/state-machines.md#memory.
+# Maps need more: see docs/guides/state-machines.md#memory.
 resources:
   requests:
     cpu: 250m

@@ -64,7 +64,7 @@ public sealed partial class DocsSpec
     [Fact(DisplayName = "A voter with the configuration that the manual shows should start")]
     public async Task A_voter_with_the_configuration_shown_should_start()
     {
-        var shown = Assert.Single(Page("docs/reference/other-setups.md").Split("```\n"),
+        var shown = Assert.Single(Page("docs/reference/fixed-ids.md").Split("```\n"),
             b => b.StartsWith("akka {", StringComparison.Ordinal));
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""

@@ -114,7 +114,7 @@ public sealed class SharedJournalSpec
     }
 
     private static void ShareAll(RoleName role, AkkaConfigurationBuilder akka) =>
-        akka.AddHocon(Docs.DocsSpec.Page("docs/reference/testkit.md").Split("```hocon")[1].Split("```")[0], HoconAddMode.Prepend);
+        akka.AddHocon(Docs.DocsSpec.Page("docs/guides/testing.md").Split("```hocon")[1].Split("```")[0], HoconAddMode.Prepend);
 
     private static async Task<long> DepositAsync(ActorSystem system, IActorRef account)
     {
