@@ -11,6 +11,8 @@ internal static class AcquireMeasurement
 {
     private const string ActivityName = "akka.consensus.acquire";
 
+    private static readonly LockKinds Kinds = new();
+
     /// <summary>Whether anything listens.</summary>
     public static bool IsWanted =>
         ClientInstruments.Acquires.Enabled || ClientInstruments.AcquireDuration.Enabled
@@ -37,9 +39,9 @@ internal static class AcquireMeasurement
         }
         finally
         {
-            var tag = new KeyValuePair<string, object?>("outcome", outcome);
-            ClientInstruments.Acquires.Add(1, ConsensusTelemetry.Group(group), tag);
-            ClientInstruments.AcquireDuration.Record(Stopwatch.GetElapsedTime(begun), ConsensusTelemetry.Group(group), tag);
+            KeyValuePair<string, object?> result = new("outcome", outcome), kind = new("kind", Kinds.Of(request.Name));
+            ClientInstruments.Acquires.Add(1, ConsensusTelemetry.Group(group), result, kind);
+            ClientInstruments.AcquireDuration.Record(Stopwatch.GetElapsedTime(begun), ConsensusTelemetry.Group(group), result, kind);
             activity?.SetTag("lock.outcome", outcome);
             if (outcome is not ("granted" or "denied" or "timed_out" or "cancelled"))
                 activity?.SetStatus(ActivityStatusCode.Error, outcome);

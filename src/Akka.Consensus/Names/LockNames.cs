@@ -25,8 +25,15 @@ internal static class LockNames
     }
 
     /// <summary>Whether the name is that of a lease, an election, a partitioned worker or the downing provider.</summary>
-    public static bool IsReserved(string name) =>
-        LeaseName.IsReserved(name) || ElectionName.IsReserved(name) || PartitionName.IsReserved(name) || ClusterLocks.IsReserved(name);
+    public static bool IsReserved(string name) => ReservedPrefixOf(name) is not null;
+
+    /// <summary>The prefix that makes a name reserved; null for a name of the application.</summary>
+    public static string? ReservedPrefixOf(string name) =>
+        LeaseName.IsReserved(name) ? LeaseName.Prefix
+        : ElectionName.IsReserved(name) ? ElectionName.Prefix
+        : PartitionName.IsReserved(name) ? PartitionName.Prefix
+        : ClusterLocks.IsReserved(name) ? ClusterLocks.Prefix
+        : null;
 
     /// <summary>Checks several locks that are to be acquired together, and returns them.</summary>
     /// <exception cref="ArgumentException">They cannot be acquired together.</exception>

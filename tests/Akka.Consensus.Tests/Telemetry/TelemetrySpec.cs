@@ -8,6 +8,7 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Partitions;
 using Akka.Consensus.Telemetry;
 using Akka.Consensus.Tests.Docs;
 using Akka.Consensus.Transactions.Runtime;
@@ -43,6 +44,7 @@ public sealed class TelemetrySpec
         Assert.Equal(1, recording.Sum("akka.consensus.acquires", "outcome", "cancelled"));
         Assert.Equal(2, recording.Count("akka.consensus.acquire.duration", "outcome", "granted"));
         Assert.True(recording.Sum("akka.consensus.acquire.duration") > 0);
+        Assert.Equal(3, recording.Sum("akka.consensus.acquires", "kind", "other"));
         Assert.True(recording.Count("akka.consensus.journal.write.duration", "role", "acceptor") > 0);
         Assert.True(recording.Sum("akka.consensus.leader.changes") >= 1);
         Assert.NotEqual(0, recording.Count("akka.consensus.sessions.lost"));
@@ -212,6 +214,7 @@ public sealed class TelemetrySpec
     {
         RuntimeHelpers.RunClassConstructor(typeof(ClientInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(NodeInstruments).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(PartitionInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(SingletonInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(TransactionInstruments).TypeHandle);
         var instruments = new List<string>();

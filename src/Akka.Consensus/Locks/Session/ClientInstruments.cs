@@ -21,7 +21,7 @@ internal static class ClientInstruments
         "akka.consensus.locks.held", Held, "{lock}", "Locks that this process holds."));
 
     public static Tally Acquires { get; } = new(
-        ConsensusTelemetry.Meter, "akka.consensus.acquires", "{acquire}", "Acquires that have ended, by their outcome.");
+        ConsensusTelemetry.Meter, "akka.consensus.acquires", "{acquire}", "Acquires that have ended, by outcome and kind of lock.");
 
     public static DurationHistogram AcquireDuration { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.acquire.duration",
