@@ -45,7 +45,7 @@ internal sealed partial record ClusterActors(List<AkkaCluster> Clusters, List<Ho
             select new HostedShards(shards.Key.Cluster, shards.Key.Region, shards.Key.Node, [.. shards.OrderBy(id => id.Length)]);
         return new ClusterActors(clusters, [.. singletons], [.. regions]);
 
-        string NodeOf(LockStatus held) => members[held.Session].FirstOrDefault() ?? held.Node ?? Words.Process(held.Holder);
+        string NodeOf(LockStatus held) => held.Node ?? members[held.Session].FirstOrDefault() ?? Words.Process(held.Holder);
     }
 
     private static string Decode(Group part) => Uri.UnescapeDataString(part.Value);

@@ -59,6 +59,17 @@ public sealed class SeatHostSpec : TestBed
         Assert.Equal("seat-0", Consensus.Get(host.System()).Settings.Name);
     }
 
+    [Fact]
+    public async Task A_holder_should_be_named_by_its_seat_and_its_host()
+    {
+        CreateDatabase();
+        var locks = ReplicatedLocks.Get((await StartAsync(Create(akka => akka.WithConsensus()))).System());
+
+        await using var held = await locks.Get("orders").AcquireAsync(Patience);
+
+        Assert.Equal($"seat-0@{Environment.MachineName}", Assert.Single(await locks.ListAsync("orders", timeout: Patience)).Node);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

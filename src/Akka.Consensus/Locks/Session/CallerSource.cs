@@ -14,12 +14,12 @@ internal sealed class CallerSource(string? node)
 
     private long _nodeDue;
 
-    /// <summary>A node is known by its name or id, or else by its address.</summary>
+    /// <summary>A node is known by its name or id, or else by its address. The name of a seat does not tell where it runs.</summary>
     public static CallerSource Of(ExtendedActorSystem system)
     {
         var (settings, address) = (Consensus.Get(system).Settings, system.Provider.DefaultAddress);
         var node = !system.Settings.HasCluster ? null
-            : settings.Name.Length > 0 ? settings.Name
+            : settings.Name.Length > 0 ? settings.Name + (settings.Limits.HasSeats ? $"@{Environment.MachineName}" : "")
             : settings.NodeId.Value.Length > 0 ? settings.NodeId.Value
             : $"{address.Host}:{address.Port}";
         return new CallerSource(node is null ? null : PlainText.Shorten(node, Caller.MaxNodeLength));
