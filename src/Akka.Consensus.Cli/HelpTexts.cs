@@ -180,11 +180,14 @@ internal static class HelpTexts
         """;
 
     private const string Locks = """
-        A client's name is host/process/random. FOR is how long it has held or waited, by the clock of the responding node. A dash
-        means longer than that node has run. Long lists are truncated, but the last line counts all entries.
+        A client's name is host/process/random. FOR is how long it has held or waited, by the clock of the responding node. If it
+        began before that node started, > marks a lower bound. The holders and waiters of one lock may be truncated, but all are counted.
+
+        The library's own locks are listed only with --all, or with a prefix that begins with "akka.".
 
         Examples:
           akka-consensus locks
+          akka-consensus locks --prefix orders/
           akka-consensus locks nightly-report                     show its holders, and its waiters in order
           akka-consensus locks nightly-report --json | jq -r '.locks[].holder'
 
@@ -264,6 +267,7 @@ internal static class HelpTexts
     private const string Decide = """
         A register is written once: the first decided value is permanent, and all later or concurrent callers get that value. It needs a
         majority of the nodes, but no leader. NAME has up to 512 bytes, VALUE up to 16 KiB. Without VALUE the command only reads.
+        A file or a pipe gets exactly the bytes of the value, without a final line break.
 
         Examples:
           akka-consensus decide site-of-2027 Bergen             propose a value, and print the decided one
@@ -275,13 +279,16 @@ internal static class HelpTexts
         """;
 
     private const string MapKeys = """
-        get, put, remove, list and watch work on maps with the strategy paxos. Values are shown as text, with control characters escaped.
-        --json has their exact bytes, in Base64. A watch reports every change, or that it has missed some. Then list the keys again.
+        get, put, remove, list and watch work on maps with the strategy paxos. A value has up to 16 KiB. get writes exactly its bytes to a
+        file or a pipe. A terminal, list and watch show text with its control characters replaced, and --json has the bytes in Base64.
+        A watch reports every change, or that it has missed some. Then list the keys again.
 
         Examples:
           akka-consensus map put settings shop/colour green
           akka-consensus map get settings shop/colour --json                 with its version
           akka-consensus map put settings shop/colour red --if-version 7     only if nobody has changed it; 0 if it must be absent
+          akka-consensus map put settings shop/logo - < logo.svg             the bytes of a file
+          akka-consensus map get settings shop/logo > logo.svg
           akka-consensus map remove settings shop/colour
           akka-consensus map list settings shop/                             the keys that begin with shop/
           akka-consensus map watch settings shop/ --prefix --after 7         their changes after version 7, until Ctrl+C

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Sessions;
@@ -15,13 +17,24 @@ namespace Akka.Consensus.WebConsole;
 /// <param name="operatorOf">The name of a request's user; null if that user may not act.</param>
 internal sealed class ActionForms(IServiceProvider services, Func<HttpContext, Task<string?>> operatorOf)
 {
-    private readonly Lazy<IAntiforgery> _antiforgery = new(() => services.GetService<IAntiforgery>() ?? OwnAntiforgery());
+    public const string ResultRoute = "done";
+
+    private const string SharedKeys =
+        "Behind a load balancer, the application must call AddAntiforgery and share its data protection keys.";
+
+    private readonly Lazy<IServiceProvider> _security = new(() => services.GetService<IAntiforgery>() is null ? OwnSecurity() : services);
+    private readonly RecentActions _recent = new();
+
+    private IAntiforgery Antiforgery => _security.Value.GetRequiredService<IAntiforgery>();
+
+    // A result travels in its address, so that any replica can show it. Nobody else may put words there.
+    private IDataProtector Results => _security.Value.GetDataProtector(typeof(ActionForms).FullName!);
 
     public async Task AnswerAsync(HttpContext context, Func<ActorSystem, IQueryCollection, Task<Plan>> plan)
     {
         try
         {
-            await LiveViews.SendAsync(context, await ShowOrRunAsync(context, plan).ConfigureAwait(false)).ConfigureAwait(false);
+            await ShowOrRunAsync(context, plan).ConfigureAwait(false);
         }
         catch (Exception failure) when (LiveViews.StatusOf(failure) is { } status)
         {
@@ -30,39 +43,74 @@ internal sealed class ActionForms(IServiceProvider services, Func<HttpContext, T
         }
     }
 
+    /// <summary>The page to which an action redirects. Reloading it repeats nothing.</summary>
+    public Task ShowResultAsync(HttpContext context)
+    {
+        try
+        {
+            return LiveViews.SendAsync(context, Outcome("Done", "good", Results.Unprotect(context.Request.Query["result"].ToString())));
+        }
+        catch (CryptographicException)
+        {
+            return LiveViews.SendAsync(context, Outcome("Unknown result", "warn",
+                $"This process cannot read that result. See the overview for the present state. {SharedKeys}"),
+                StatusCodes.Status404NotFound);
+        }
+    }
+
     /// <summary>Its keys live in this process only. A host without antiforgery must not get a key ring on its disk from us.</summary>
-    private static IAntiforgery OwnAntiforgery() => new ServiceCollection().AddLogging()
+    private static ServiceProvider OwnSecurity() => new ServiceCollection().AddLogging()
         .AddAntiforgery(options => options.Cookie.Name = "akka-consensus-antiforgery")
         .AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider())
-        .BuildServiceProvider().GetRequiredService<IAntiforgery>();
+        .BuildServiceProvider();
 
     private static Html Outcome(string title, string kind, string text) =>
         Parts.Document(title, $"""{Parts.Notice(kind, text)}<p>{Parts.Button("Back to the overview", "./")}</p>""", isLive: false);
 
-    private async Task<Html> ShowOrRunAsync(HttpContext context, Func<ActorSystem, IQueryCollection, Task<Plan>> makePlan)
+    private async Task ShowOrRunAsync(HttpContext context, Func<ActorSystem, IQueryCollection, Task<Plan>> makePlan)
     {
         var user = await operatorOf(context).ConfigureAwait(false) ?? throw new UnauthorizedAccessException(
             "You have read-only access. Actions require the actionPolicy that the application passes to MapConsensusConsole.");
-        var system = services.GetRequiredService<ActorSystem>();
-        var secret = Consensus.Get(system).Settings.Client.OperatorSecret;
-        if (!HttpMethods.IsPost(context.Request.Method))
-            return Form(await makePlan(system, context.Request.Query).ConfigureAwait(false), _antiforgery.Value.GetAndStoreTokens(context),
-                secret);
-        var form = await ReadValidFormAsync(context).ConfigureAwait(false) ?? throw new BadHttpRequestException(
-            "The form has expired, or came from another site. Open it again. "
-            + "Behind a load balancer, the application must call AddAntiforgery and share its data protection keys.");
-        if (!Consensus.Get(system).Settings.Limits.OperatorSecret.Permits(ClientSecret.Of(form["secret"].ToString())))
+        var (system, request) = (services.GetRequiredService<ActorSystem>(), context.Request);
+        var settings = Consensus.Get(system).Settings;
+        if (!HttpMethods.IsPost(request.Method))
+        {
+            var plan = await makePlan(system, request.Query).ConfigureAwait(false);
+            await LiveViews.SendAsync(context, Form(plan, Antiforgery.GetAndStoreTokens(context), settings.Client.OperatorSecret))
+                .ConfigureAwait(false);
+            return;
+        }
+
+        var form = await ReadValidFormAsync(context).ConfigureAwait(false)
+            ?? throw new BadHttpRequestException($"The form has expired, or came from another site. Open it again. {SharedKeys}");
+        if (!settings.Limits.OperatorSecret.Permits(ClientSecret.Of(form["secret"].ToString())))
             throw new UnauthorizedAccessException("The operator secret is wrong. Nothing was changed.");
-        var plan = await makePlan(system, context.Request.Query).ConfigureAwait(false);
-        var by = PlainText.Shorten($"{user} in the console", Request.MaxTextLength);
-        return Outcome("Done", "good", await plan.RunAsync(by).ConfigureAwait(false));
+
+        // Each form has its own antiforgery token.
+        var (query, endsConsole) = (new QueryCollection(request.Query.ToDictionary()), false);
+        var token = form[Antiforgery.GetTokens(context).FormFieldName];
+        var result = await _recent.RunAsync($"{token} {request.Path}{request.QueryString}", async () =>
+        {
+            var plan = await makePlan(system, query).ConfigureAwait(false);
+            endsConsole = plan.EndsConsole;
+            var done = await plan.RunAsync(PlainText.Shorten($"{user} in the console", Request.MaxTextLength)).ConfigureAwait(false);
+            return string.Create(CultureInfo.InvariantCulture, $"{DateTime.UtcNow:yyyy-MM-dd HH:mm:ss} UTC: {done}");
+        }).ConfigureAwait(false);
+        if (endsConsole)
+        {
+            await LiveViews.SendAsync(context, Outcome("Done", "good", result)).ConfigureAwait(false);
+            return;
+        }
+
+        context.Response.StatusCode = StatusCodes.Status303SeeOther;
+        context.Response.Headers.Location = Parts.Url(ResultRoute, ("result", Results.Protect(result)));
     }
 
     private async Task<IFormCollection?> ReadValidFormAsync(HttpContext context)
     {
         try
         {
-            return context.Request.HasFormContentType && await _antiforgery.Value.IsRequestValidAsync(context).ConfigureAwait(false)
+            return context.Request.HasFormContentType && await Antiforgery.IsRequestValidAsync(context).ConfigureAwait(false)
                 ? await context.Request.ReadFormAsync(context.RequestAborted).ConfigureAwait(false)
                 : null;
         }

@@ -36,6 +36,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
         var forms = new ActionForms(services, operatorOf);
         foreach (var (route, plan) in Actions.All)
             group.MapMethods(route, [HttpMethods.Get, HttpMethods.Post], Guarded(context => forms.AnswerAsync(context, plan)));
+        group.MapGet(ActionForms.ResultRoute, Guarded(forms.ShowResultAsync));
         foreach (var (file, type) in new[] { ("console.css", "text/css"), ("console.js", "text/javascript") })
         {
             group.MapGet(file, Guarded(context =>
@@ -91,8 +92,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
     private Task<Reading<T>> ReadAsync<T>(Func<ConsensusInspector.Source, Task<T>> read) =>
         Inspector.ReadAsync(read, CancellationToken.None);
 
-    private Task<Reading<Page<Locks.LockStatus>>> SearchAsync(string prefix, string after) =>
-        ReadAsync(source => prefix.Length > 0 ? source.SearchAsync(prefix, after) : ListPages.ReadLocksAsync(source, after));
+    private Task<Reading<LockListing>> SearchAsync(string prefix, string after) => ReadAsync(source => source.SearchAsync(prefix, after));
 
     private Task<Reading<Overview>> ReadOverviewAsync() => ReadAsync(async source =>
     {

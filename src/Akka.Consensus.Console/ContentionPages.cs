@@ -58,8 +58,9 @@ internal static class ContentionPages
         [
             Of($"{LockLink(blocker.Name)}{(behind > 0 ? Of($"<small>and {Words.Count(behind, "lock")} behind it</small>") : None)}"),
             blocker.Holder is { } holder ? Of($"{(blocker.IsInCycle ? Badge("bad", "deadlock") : None)} {Caller(holder)}") : "a lock delay",
-            Words.Of(blocker.Holder?.Age), blocker.Waiting, Words.Of(blocker.Waited), Bar(blocker.Waited.Ticks, worst.Ticks),
-            TakeAway(blocker.Name, blocker.Holder),
+            Words.AgeOf(blocker.Holder), blocker.Waiting, Words.AtLeast(blocker.Waited, blocker.IsWaitedPartial),
+            Bar(blocker.Waited.Ticks, worst.Ticks),
+            blocker.Holder is null ? Button("See the delay", Url("lock", ("name", blocker.Name))) : TakeAway(blocker.Name, blocker.Holder),
         ];
     }
 
@@ -68,14 +69,15 @@ internal static class ContentionPages
         var status = overview.Summary.Status;
         var rows = status.Members.Select(m => (m.Id, m.Address, m.Role, State: HealthWords.Of(m), IsVoter: true))
             .Concat((overview.Members ?? []).Where(m => status.Members.All(voter => voter.Id != m.Id))
-                .Select(m => (m.Id, Address: default(string), Role: m.Role.ToString().ToLowerInvariant(), State: HealthWords.Of(m.Health),
+                .Select(m => (m.Id, Address: default(string), Role: m.Role.ToString().ToLowerInvariant(), State: HealthWords.Of(m),
                 IsVoter: false)));
         return Table("Members", WithActions("Node|Role|State|Entries behind#|Address", mayAct), rows.ToList(), m =>
         [
-            Of($"<b>{m.Id}</b>"), m.Role, Badge(m.State is "up" or "healthy" ? "good" : m.State == "joining" ? "plain" : "bad", m.State),
+            Of($"<b>{m.Id}</b>"), m.Role,
+            Badge(m.State switch { "up" => "good", "joining" => "plain", HealthWords.Drained => "warn", _ => "bad" }, m.State),
             overview.Members?.FirstOrDefault(known => known.Id == m.Id && known.Answers)?.Behind ?? (object)Words.None,
             Who(m.Address),
-            status.Ballot is not { } ballot || m.State is not ("up" or "healthy") ? None : Of($"""
+            status.Ballot is not { } ballot || m.State != "up" ? None : Of($"""
                 {Button("Drain", Url("drain", ("node", m.Id), ("ballot", ballot)))}
                 {(m.IsVoter && m.Id != status.Leader ? Button("Make leader", Url("transfer", ("node", m.Id), ("ballot", ballot))) : None)}
                 """),

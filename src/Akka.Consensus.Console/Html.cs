@@ -16,6 +16,14 @@ internal sealed class Html(int literalLength, int formattedCount)
 
     public static Html Of(Html markup) => markup;
 
+    /// <summary>A text that the browser sends back, such as the value of a field. No character of it may be replaced.</summary>
+    public static Html Exact(string text)
+    {
+        var encoded = None;
+        encoded.AppendLiteral(WebUtility.HtmlEncode(text));
+        return encoded;
+    }
+
     public static Html Join<T>(IEnumerable<T> items, Func<T, Html> markup)
     {
         var all = None;

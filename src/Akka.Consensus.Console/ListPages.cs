@@ -11,44 +11,33 @@ internal static class ListPages
 {
     public static Html Search(string prefix) => $"""
         <form class="search" method="get"><label for="prefix">Names that begin with</label>
-        <input id="prefix" name="prefix" type="search" value="{prefix}" maxlength="512"><button>Search</button></form>
+        <input id="prefix" name="prefix" type="search" value="{Exact(prefix)}" maxlength="512"><button>Search</button></form>
         """;
 
-    /// <summary>A page of all locks. The library's own come last: the leases of shards alone can fill many pages.</summary>
-    public static async Task<Page<LockStatus>> ReadLocksAsync(ConsensusInspector.Source source, string after)
-    {
-        const string Own = "akka.";
-        if (IsOwn(after))
-            return await source.SearchAsync(Own, after).ConfigureAwait(false);
-        var page = await source.SearchAsync("", after).ConfigureAwait(false);
-        page = page with { Items = [.. page.Items.Where(held => !IsOwn(held.Name))] };
-        if (page.Next is { } next && IsOwn(next))
-            page = Append(await source.SearchAsync("", after: Own + char.MaxValue).ConfigureAwait(false));
-        return page.Next is null ? Append(await source.SearchAsync(Own, after: "").ConfigureAwait(false)) : page;
-
-        static bool IsOwn(string name) => name.StartsWith(Own, StringComparison.Ordinal);
-
-        Page<LockStatus> Append(Page<LockStatus> more) => more with { Items = [.. page.Items, .. more.Items] };
-    }
-
-    public static Html Locks(Page<LockStatus> page, string prefix) => $"""
-        {Table("Locks", "Lock|Holder|Mode|Holders#|Waiting#|Token", page.Items,
+    public static Html Locks(LockListing page, string prefix) => $"""
+        {(page is { Items: [], Unheld: [_, ..] } ? None : Table("Locks", "Lock|Holder|Mode|Holders#|Waiting#|Token", page.Items,
             l => [LockLink(l.Name), Who(Words.Who(l)), Words.Of(l.Mode, l.Permits), l.Holders, l.Waiting, l.Token],
-            prefix.Length > 0 ? "No such lock is held." : "No lock is held.")}
-        {(prefix.Length > 0 && page.Items.Count == 0 ? Of($"<p>See the history of {LockLink(prefix)}.</p>") : None)}
+            prefix.Length > 0 ? "No such lock is held." : "The application holds no lock."))}
+        {(page.Unheld.Count == 0 ? None : Table("Locks without a holder", "Lock without a holder|Not granted because of|Waiting#",
+            page.Unheld, l => [LockLink(l.Name), Prose(Words.Of(l)), l.Waiting], ""))}
+        {(prefix.Length > 0 && page is { Items: [], Unheld: [] } ? Of($"<p>See the history of {LockLink(prefix)}.</p>") : None)}
         {More(page.Next, "locks", ("prefix", prefix))}
+        {(prefix.Length > 0 ? None : Of($"""
+            <p class="quiet">Leases, elections, partitions and cluster members have
+            <a href="{Url("locks", ("prefix", LockSearch.OwnPrefix))}">locks of their own</a>.</p>
+            """))}
         """;
 
     public static Html Sessions(Page<SessionStatus> page, bool mayAct) => $"""
-        {Table("Sessions", WithActions("Session#|Node|Client|Time to live#|Holds and waits#", mayAct), page.Items, s =>
+        {Table("Sessions", WithActions("Session#|Node|Client|Time to live#|Requests#|Locks", mayAct), page.Items, s =>
         [
-            s.Session, Who(s.Node), Of($"<code>{s.Client}</code>"), Words.Of(s.TimeToLive), s.Requests,
+            s.Session, Who(s.Node), Of($"<code>{s.Client}</code>"), Words.Of(s.TimeToLive), s.Requests, Prose(Words.RequestsOf(s)),
             Button("End", Url("end-session", ("session", s.Session), ("client", s.Client))),
         ], "No session is open.")}
         {More(page.Next, "sessions")}
         """;
 
-    public static Html Elections(Page<LockStatus> page) => $"""
+    public static Html Elections(LockListing page) => $"""
         {Table("Elections", "Election|Leader|Value|Term|Other candidates#", page.Items, l =>
         [
             LockLink(l.Name, l.Name[ElectionName.Prefix.Length..]), Who(Words.Who(l)), Prose(l.Value),

@@ -56,21 +56,27 @@ internal static class LockPage
         var details = reading.Value.Details;
         var (name, permits) = (details.Name, details.Permits);
         return $"""
-            <p class="subject name">{name}</p>
+            <p class="subject name">{Words.Name(name)}</p>
             <h2>Holders ({details.Holding})</h2>
             {Table("Holders", WithActions("Holder|Mode|Token|Held for#|Value", mayAct), details.Holders,
-                c => [Caller(c), Words.ModeOf(c, permits), c.Token, Words.Of(c.Age), Prose(c.Value), TakeAway(name, c)],
+                c => [Caller(c), Words.ModeOf(c, permits), c.Token, Words.AgeOf(c), Prose(c.Value), TakeAway(name, c)],
                 "The lock is not held.")}
-            {Join(details.KeptBack, kept => Notice("warn",
-                $"A lock delay of {Words.Of(kept.Delay)} is in effect, because {Words.Process(kept.Client)} lost token {kept.Token}."))}
+            {Omitted(details.Holders.Count, details.Holding)}
+            {Join(details.KeptBack, kept => Delay(name, kept, mayAct))}
             <h2>Queue ({details.Waiting})</h2>
             {Table("Queue", "Place#|Waiter|Mode|Waits for#|Value", details.Waiters.Index().ToList(),
-                c => [c.Index + 1, Caller(c.Item), Words.ModeOf(c.Item, permits), Words.Of(c.Item.Age), Prose(c.Item.Value)],
+                c => [c.Index + 1, Caller(c.Item), Words.ModeOf(c.Item, permits), Words.AgeOf(c.Item), Prose(c.Item.Value)],
                 "No requests are waiting.")}
+            {Omitted(details.Waiters.Count, details.Waiting)}
             <h2>Timeline</h2>
             {Timeline(reading.Value, reading.ReadAt)}
             """;
     }
+
+    private static Html Delay(string name, KeptBackStatus kept, bool mayAct) => $"""
+        <div class="notice warn">A lock delay of {Words.Of(kept.Delay)} is in effect, because {Words.Process(kept.Client)} lost token
+        {kept.Token}. {(mayAct ? Button("End the delay", Url("end-delay", ("name", name), ("token", kept.Token))) : None)}</div>
+        """;
 
     private static bool IsLost(Turn turn) => turn.State is "lost" or "revoked" or "deadlocked";
 
@@ -95,7 +101,9 @@ internal static class LockPage
 
         double X(DateTimeOffset? time) => Math.Clamp(((time ?? now) - start).Ticks * 99.0 / Math.Max(1, (now - start).Ticks), 0, 99);
 
-        string Length(DateTimeOffset? from, DateTimeOffset? to) => from is null ? Words.None : Words.Short((to ?? now) - from.Value);
+        // A node that lagged has applied both events at once, and does not know how much time lay between them.
+        string Length(DateTimeOffset? from, DateTimeOffset? to) =>
+            from is null || from == to ? Words.None : Words.Short((to ?? now) - from.Value);
 
         Html Span(string kind, DateTimeOffset? from, DateTimeOffset? to) => from is null
             ? None

@@ -43,7 +43,8 @@ internal static class Parts
         return $"""
             <div class="scroll" role="region" aria-label="{name}" tabindex="0"><table>
             <thead><tr>{Join(columns, c => $"""<th scope="col" class="{c.Kind}">{c.Text}</th>""")}</tr></thead>
-            <tbody>{Join(rows, row => $"<tr>{Join(cells(row).Zip(columns), c => $"""<td class="{c.Second.Kind}">{c.First}</td>""")}</tr>")}
+            <tbody>{Join(rows, row => $"<tr>{Join(cells(row).Zip(columns), c =>
+                $"""<td class="{c.Second.Kind}" data-column="{c.Second.Text}">{c.First}</td>""")}</tr>")}
             </tbody></table></div>
             """;
     }
@@ -55,7 +56,7 @@ internal static class Parts
         $"{route}?{string.Join('&', query.Select(pair => $"{pair.Key}={Uri.EscapeDataString($"{pair.Value}")}"))}";
 
     public static Html LockLink(string name, string? text = null) =>
-        $"""<a class="name" href="{Url("lock", ("name", name))}">{text ?? name}</a>""";
+        $"""<a class="name" href="{Url("lock", ("name", name))}">{Words.Name(text ?? name)}</a>""";
 
     public static Html Button(string text, string url) => $"""<a class="button" href="{url}">{text}</a>""";
 
@@ -79,6 +80,10 @@ internal static class Parts
 
     public static Html TakeAway(string name, ClaimStatus? holder) =>
         holder?.Token is { } token ? Button("Force-release", Url("take-away", ("name", name), ("token", token))) : None;
+
+    /// <summary>A note below a table that has only the first rows.</summary>
+    public static Html Omitted(int shown, int all) =>
+        shown < all ? Of($"""<p class="quiet">Only the first {shown} of {all} are shown.</p>""") : None;
 
     public static Html More(string? next, string route, params (string, object?)[] query) =>
         next is null ? None : $"<p>{Button("Next page", Url(route, [.. query, ("after", next)]))}</p>";

@@ -4,26 +4,36 @@ const live = document.getElementById("live"), age = document.getElementById("age
 const staleSeconds = 4;
 let shownAt = performance.now(), failure = "", events = null, isPressed = false;
 
-// Replacing the content would undo a selection, or swallow a click.
-const isHeld = () => isPressed || (!getSelection().isCollapsed && live.contains(getSelection().anchorNode));
+const isSelected = () => !getSelection().isCollapsed && live.contains(getSelection().anchorNode);
+const noticesOf = root => [...root.querySelectorAll(".notice")].map(notice => notice.textContent).join();
+
+// Replaces only what has changed. So a table keeps its place while it is scrolled, and a link keeps the focus.
+function patch(shown, next) {
+  const [olds, news] = [[...shown.childNodes], [...next.childNodes]];
+  news.forEach((node, i) => {
+    if (!olds[i]) shown.append(node);
+    else if (olds[i].cloneNode().isEqualNode(node.cloneNode())) patch(olds[i], node);
+    else olds[i].replaceWith(node);
+  });
+  olds.slice(news.length).forEach(node => node.remove());
+}
 
 function show(html) {
-  if (isHeld()) return;
-  const focused = live.contains(document.activeElement) ? document.activeElement : null;
-  const keyOf = element => element.getAttribute("href") ?? element.getAttribute("aria-label");
-  const scrolled = new Map([...live.querySelectorAll(".scroll")].map(region => [keyOf(region), region.scrollLeft]));
-  live.innerHTML = html;
-  for (const region of live.querySelectorAll(".scroll")) region.scrollLeft = scrolled.get(keyOf(region)) ?? 0;
-  if (focused) [...live.querySelectorAll("a, .scroll")].find(element => keyOf(element) === keyOf(focused))?.focus({ preventScroll: true });
-  shownAt = performance.now();
+  const next = Object.assign(document.createElement("template"), { innerHTML: html }).content;
   failure = "";
+
+  // An update could undo a selection, or swallow a click. But it must not wait if the group's health has changed.
+  if ((isPressed || isSelected()) && noticesOf(next) === noticesOf(live)) return;
+  patch(live, next);
+  shownAt = performance.now();
   tell();
 }
 
 function tell() {
   const seconds = Math.floor((performance.now() - shownAt) / 1000);
-  age.textContent = seconds < 2 ? "live" : `${seconds} s old${isHeld() ? ", paused while text is selected" : ""}`;
-  const warning = seconds >= staleSeconds && !isHeld() ? `This view is out of date. ${failure || "Waiting for a response."}` : "";
+  age.textContent = seconds < 2 ? "live" : `${seconds} s old`;
+  const reason = failure || (isSelected() ? "It is paused while text is selected." : "Waiting for a response.");
+  const warning = seconds >= staleSeconds ? `This view is out of date. ${reason}` : "";
   if (stale.textContent !== warning) stale.textContent = warning;
   stale.hidden = !warning;
 }
@@ -37,6 +47,9 @@ function connect() {
   events.addEventListener("failed", event => failure = JSON.parse(event.data));
   events.addEventListener("error", () => failure = "The console's server does not respond, or you have been signed out.");
 }
+
+// A second click would cancel the first request, and its result would never be shown.
+document.querySelector("form.confirm")?.addEventListener("submit", event => event.target.querySelector("button").disabled = true);
 
 if (live) {
   addEventListener("pointerdown", event => isPressed = event.button === 0);

@@ -16,6 +16,11 @@ internal interface IStateMachine
     /// <param name="effects">Takes the messages.</param>
     void Apply(TimeSpan now, LogIndex index, Command command, Effects effects);
 
+    /// <summary>All that the node has restored, or applied while it caught up, happened before this time. Only for display.</summary>
+    void CaughtUpAt(TimeSpan now)
+    {
+    }
+
     /// <summary>
     /// Sends the waiting answers to clients, in as few messages as possible. Called when all available commands are applied.
     /// </summary>

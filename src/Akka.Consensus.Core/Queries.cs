@@ -79,6 +79,9 @@ internal sealed record VoterStatus(NodeId Node, bool IsHeard, string? Location, 
 
     /// <summary>Whether the voter has reported that its settings allow it to bootstrap a group.</summary>
     public bool MayBootstrap { get; init; }
+
+    /// <summary>Whether the voter is drained, or is shutting down.</summary>
+    public bool IsDrained { get; init; }
 }
 
 /// <summary>What a node knows about the group.</summary>

@@ -33,10 +33,13 @@ internal static class Staff
                 new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, user.Key)], Scheme.Name)), Scheme.Name)));
         }
 
-        protected override Task HandleChallengeAsync(AuthenticationProperties properties)
+        protected override async Task HandleChallengeAsync(AuthenticationProperties properties)
         {
-            Response.Headers.WWWAuthenticate = "Basic realm=\"shop\"";
-            return base.HandleChallengeAsync(properties);
+            await base.HandleChallengeAsync(properties);
+            if (configuration.GetSection(nameof(Staff)).Exists())
+                Response.Headers.WWWAuthenticate = "Basic realm=\"shop\"";
+            else
+                await Response.WriteAsync("The shop has no staff. Start it with Staff__operator=PASSWORD, and sign in as operator.");
         }
     }
 }

@@ -54,6 +54,6 @@ internal static class ClusterCommand
 
     private static ClusterJson ToJson(GroupStatus status) => new(
         status.Group, status.Leader, status.AnsweredBy, status.Members.Count,
-        [.. status.Members.Select(m => new MemberJson(m.Id, m.Address, HealthWords.Of(m), m.Role, HealthWords.Of(m.Health)))],
+        [.. status.Members.Select(m => new MemberJson(m.Id, m.Address, HealthWords.Of(m), m.Role, HealthWords.Of(m.Health), m.IsDrained))],
         status.Level, status.ToleratedFailures, GroupLines.WithProblems(status));
 }

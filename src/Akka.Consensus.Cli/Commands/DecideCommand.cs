@@ -10,7 +10,7 @@ internal static class DecideCommand
         var name = new Argument<string>("NAME") { Description = "The register." };
         var value = new Argument<string?>("VALUE")
         {
-            Description = "The value to propose, if none is decided yet.",
+            Description = $"The value to propose, if none is decided yet. {StoredValue.ArgumentHelp}",
             Arity = ArgumentArity.ZeroOrOne
         };
         var json = ClusterQuery.JsonOption();
@@ -24,12 +24,13 @@ internal static class DecideCommand
 
     private static async Task<int> RunAsync(Access access, string name, string? value, bool json)
     {
+        var proposed = value is null ? null : StoredValue.Read(value);
         var decided = await ClusterQuery.AskAsync(access,
-            (connection, stop) => AskAsync(ConsensusRegister.Get(connection.System), name, value, stop));
+            (connection, stop) => AskAsync(ConsensusRegister.Get(connection.System), name, proposed, stop));
         if (json)
-            Terminal.Out.Line(Json.Text(new DecidedJson(name, decided)));
+            Terminal.Out.Line(Json.Text(DecidedJson.Of(name, decided)));
         else if (decided is not null)
-            Terminal.Out.Line(decided);
+            Terminal.WriteValue(decided);
 
         if (decided is not null)
             return ExitCodes.Success;
@@ -38,11 +39,11 @@ internal static class DecideCommand
         return ExitCodes.Failure;
     }
 
-    private static async Task<string?> AskAsync(IConsensusRegister registers, string name, string? value, CancellationToken stop)
+    private static async Task<byte[]?> AskAsync(IConsensusRegister registers, string name, byte[]? value, CancellationToken stop)
     {
         try
         {
-            return value is null ? await registers.ReadTextAsync(name, stop) : await registers.DecideAsync(name, value, stop);
+            return (value is null ? await registers.ReadAsync(name, stop) : await registers.DecideAsync(name, value, stop))?.ToArray();
         }
         catch (ArgumentException wrong)
         {

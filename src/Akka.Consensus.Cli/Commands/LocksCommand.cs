@@ -13,27 +13,36 @@ internal static class LocksCommand
             Description = "Show only this lock, with all its holders and waiters in order.",
             Arity = ArgumentArity.ZeroOrOne
         };
+        var prefix = new Option<string>("--prefix") { Description = "List only the locks whose names begin with TEXT.", HelpName = "TEXT" };
+        var all = new Option<bool>("--all") { Description = "Also list the locks of leases, elections, partitions and cluster members." };
         var json = ClusterQuery.JsonOption();
-        var command = new Command("locks", "List the held locks and their holders.") { name, json };
+        var command = new Command("locks", "List the application's locks and their holders.") { name, prefix, all, json };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(name) is { Tokens.Count: > 0 } && result.GetResult(prefix) is not null)
+                result.AddError("Give NAME or --prefix, not both.");
+        });
         var options = AccessOptions.Of(command);
         command.SetAction(parsed =>
         {
             var access = options.From(parsed);
             return parsed.GetValue(name) is { } one
                 ? DescribeAsync(one, access, parsed.GetValue(json))
-                : ListAsync(access, parsed.GetValue(json));
+                : ListAsync(parsed.GetValue(prefix) ?? "", parsed.GetValue(all), access, parsed.GetValue(json));
         });
         return command;
     }
 
-    private static async Task<int> ListAsync(Access access, bool json)
+    private static async Task<int> ListAsync(string prefix, bool all, Access access, bool json)
     {
-        var held = await ClusterQuery.AskAsync(access, (locks, stop) =>
-            locks.ListAsync(null, Consistency.Linearizable, ClusterQuery.Patience, stop));
+        if (prefix.Length > 0)
+            LockNames.CheckKnown(prefix);
+        var found = await ClusterQuery.AskAsync(access,
+            (locks, stop) => LockSearch.ListAsync(locks, prefix, all, ClusterQuery.Patience, stop));
         if (json)
-            Terminal.Out.Line(Json.Text(new LocksJson(held.Count, [.. held.Select(ToJson)])));
+            Terminal.Out.Line(Json.Text(new LocksJson(found.Items.Count, [.. found.Items.Select(ToJson)]) { Unheld = found.Unheld }));
         else
-            Terminal.Out.Lines(LockLines.Of(held));
+            Terminal.Out.Lines(LockLines.Of(found));
 
         return ExitCodes.Success;
     }
@@ -73,5 +82,6 @@ internal static class LocksCommand
 
     private static ClaimJson ToJson(ClaimStatus claim, int permits) => new(
         claim.Client, claim.Request.Session.Value, claim.Request.Sequence, claim.Owner, Words.Of(claim.Mode, permits), claim.Count,
-        claim.Token?.ToString(), claim.Age?.TotalSeconds, claim.Value, claim.Label, claim.TraceId, claim.Node);
+        claim.Token?.ToString(), claim.Age?.TotalSeconds, claim.Value, claim.Label, claim.TraceId, claim.Node,
+        claim.MinimumAge?.TotalSeconds);
 }

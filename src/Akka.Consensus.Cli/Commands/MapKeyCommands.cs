@@ -1,7 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text;
-using System.Text.Unicode;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Paxos;
 
@@ -25,11 +23,11 @@ internal static class MapKeyCommands
     public static Command CreatePut()
     {
         var (key, expected) = (KeyArgument(), VersionOption("--if-version", "Only if the key has this version; 0 if it must be absent."));
-        var value = new Argument<string>("VALUE") { Description = "The value, which is stored as UTF-8." };
+        var value = new Argument<string>("VALUE") { Description = $"The value. {StoredValue.ArgumentHelp}" };
         var base64 = new Option<bool>("--base64") { Description = "VALUE is the bytes in Base64." };
         return Create("put", "Write the value of a key, and print its version.", [key, value], [expected, base64],
             (parsed, map, json, stop) => PutAsync(map, parsed.GetRequiredValue(key),
-                BytesOf(parsed.GetRequiredValue(value), parsed.GetValue(base64)), parsed.GetValue(expected), json, stop));
+                StoredValue.Read(parsed.GetRequiredValue(value), parsed.GetValue(base64)), parsed.GetValue(expected), json, stop));
     }
 
     public static Command CreateRemove()
@@ -117,7 +115,7 @@ internal static class MapKeyCommands
         if (json)
             Terminal.Out.Line(Json.Text(found));
         else if (version > 0)
-            Terminal.Out.Line(TextOf(value));
+            Terminal.WriteValue(value.Span);
         return Exit(version > 0 ? null : Differs(key, 0), json);
     }
 
@@ -204,23 +202,10 @@ internal static class MapKeyCommands
         }
     }
 
-    private static byte[] BytesOf(string value, bool isBase64)
-    {
-        try
-        {
-            return isBase64 ? Convert.FromBase64String(value) : Encoding.UTF8.GetBytes(value);
-        }
-        catch (FormatException)
-        {
-            throw new CliException("VALUE is not Base64.", ExitCodes.Usage);
-        }
-    }
+    private static MapEntryJson JsonOf(MapEntry<ReadOnlyMemory<byte>> entry) =>
+        new(entry.Key, entry.Version, entry.Value.ToArray(), StoredValue.ExactTextOf(entry.Value.Span));
 
-    private static MapEntryJson JsonOf(MapEntry<ReadOnlyMemory<byte>> entry) => new(entry.Key, entry.Version, entry.Value.ToArray(),
-        Utf8.IsValid(entry.Value.Span) ? Encoding.UTF8.GetString(entry.Value.Span) : null);
-
-    private static string TextOf(ReadOnlyMemory<byte> value) =>
-        Utf8.IsValid(value.Span) ? Encoding.UTF8.GetString(value.Span) : $"({value.Length} bytes that are not text: see --json)";
+    private static string TextOf(ReadOnlyMemory<byte> value) => StoredValue.TextOf(value.Span);
 
     private static string Differs(string key, long version) => version == 0 ? $"{key} is absent." : $"{key} has the version {version}.";
 

@@ -100,7 +100,7 @@ internal static class MembersCommand
         if (json)
         {
             var members = group.Members.Select(m =>
-                new GroupMemberJson(m.Id, NameOf(m.Role), m.Since, m.Answers, m.Behind, HealthWords.Of(m.Health), m.Version));
+                new GroupMemberJson(m.Id, NameOf(m.Role), m.Since, m.Answers, m.Behind, HealthWords.Of(m.Health), m.Version, m.IsDrained));
             Terminal.Out.Line(Json.Text(new MembersJson(group.Configuration, group.Leader, group.IsChanging, [.. members], group.Removed,
                 group.ToleratedFailures)));
             return;
@@ -112,7 +112,7 @@ internal static class MembersCommand
             .. group.Members.Select(m => new[]
             {
                 m.Id, NameOf(m.Role), $"{m.Since}",
-                m.Health != MemberHealth.Healthy ? HealthWords.Of(m.Health) : m.Id == group.Leader ? "leads" : "up",
+                m is { Health: MemberHealth.Healthy, IsDrained: false } && m.Id == group.Leader ? "leads" : HealthWords.Of(m),
                 m.Answers ? $"{m.Behind}" : "-", m.Version ?? "-",
             }),
         ]);

@@ -107,7 +107,7 @@ internal static class ReleaseCommand
             TextTable.Write(Terminal.Out,
             [
                 ["TAKEN FROM", "SESSION", "TOKEN", "HELD FOR"],
-                .. taken.Select(c => new[] { c.Client, $"{c.Request.Session}", $"{c.Token}", Words.Of(c.Age) }),
+                .. taken.Select(c => new[] { c.Client, $"{c.Request.Session}", $"{c.Token}", Words.AgeOf(c, Words.MoreThan) }),
             ]);
             Terminal.Out.Line($"Count: {taken.Count} taken");
         }

@@ -66,7 +66,7 @@ internal static class SessionEndCommand
     private static Task<int> RunAsync(long[] ids, string? client, string by, Access access, bool json) =>
         ClusterQuery.AskAsync(access, async (locks, stop) =>
         {
-            var open = await locks.ListSessionsAsync(ClusterQuery.Patience, stop);
+            var open = await SessionsCommand.ListAsync(locks, stop);
             var wanted = client is null
                 ? [.. open.Where(s => ids.Contains(s.Session))]
                 : open.Where(s => s.Client.Contains(client, StringComparison.Ordinal)).ToList();
@@ -85,7 +85,7 @@ internal static class SessionEndCommand
                     + "sessions.");
 
             if (json)
-                Terminal.Out.Line(Json.Text(ToJson(by, ended)));
+                Terminal.Out.Line(Json.Text(new EndedSessionsJson(by, ended.Count, [.. ended.Select(SessionJson.Of)])));
             else if (ended.Count > 0)
                 Print(ended);
 
@@ -96,12 +96,9 @@ internal static class SessionEndCommand
     {
         TextTable.Write(Terminal.Out,
         [
-            ["ENDED", "CLIENT", "REQUESTS"],
-            .. ended.Select(s => new[] { $"{s.Session}", s.Client, $"{s.Requests}" }),
+            ["ENDED", "CLIENT", "REQUESTS", "LOCKS"],
+            .. ended.Select(s => new[] { $"{s.Session}", s.Client, $"{s.Requests}", Words.RequestsOf(s) }),
         ]);
         Terminal.Out.Line($"Count: {ended.Count} ended");
     }
-
-    private static EndedSessionsJson ToJson(string by, List<SessionStatus> ended) => new(
-        by, ended.Count, [.. ended.Select(s => new SessionJson(s.Session, s.Client, s.TimeToLive.TotalSeconds, s.Requests))]);
 }

@@ -18,15 +18,15 @@ internal static class SessionsCommand
 
     private static async Task<int> RunAsync(Access access, bool json)
     {
-        var open = await ClusterQuery.AskAsync(access, (locks, stop) => locks.ListSessionsAsync(ClusterQuery.Patience, stop));
+        var open = await ClusterQuery.AskAsync(access, ListAsync);
         if (json)
-            Terminal.Out.Line(Json.Text(ToJson(open)));
+            Terminal.Out.Line(Json.Text(new SessionsJson(open.Count, [.. open.Select(SessionJson.Of)])));
         else
             Terminal.Out.Lines(LockLines.Of(open));
 
         return ExitCodes.Success;
     }
 
-    private static SessionsJson ToJson(IReadOnlyList<SessionStatus> open) => new(
-        open.Count, [.. open.Select(s => new SessionJson(s.Session, s.Client, s.TimeToLive.TotalSeconds, s.Requests, s.Node))]);
+    public static Task<IReadOnlyList<SessionStatus>> ListAsync(IReplicatedLocks locks, CancellationToken stop) =>
+        ((ReplicatedLocks)locks).ListSessionsAsync(withExamples: true, ClusterQuery.Patience, stop);
 }

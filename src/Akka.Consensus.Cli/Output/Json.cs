@@ -29,7 +29,7 @@ internal sealed record HealthJson(string? Id, string Address, bool Healthy, stri
 
 internal sealed record HealthsJson(int Count, bool Healthy, IReadOnlyList<HealthJson> Nodes, int? ToleratedFailures);
 
-internal sealed record MemberJson(string Id, string? Address, string Status, string Role, string Health);
+internal sealed record MemberJson(string Id, string? Address, string Status, string Role, string Health, bool Drained);
 
 internal sealed record ClusterJson(string Group, string? Leader, string AnsweredBy, int Count, IReadOnlyList<MemberJson> Members,
     int Level, int ToleratedFailures, IReadOnlyList<string> StateMachinesWithProblems);
@@ -44,7 +44,8 @@ internal sealed record StateMachinesJson(string AnsweredBy, int Count, IReadOnly
 internal sealed record MembersJson(long Configuration, string Leader, bool IsChanging, IReadOnlyList<GroupMemberJson> Members,
     IReadOnlyList<string> Removed, int ToleratedFailures);
 
-internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind, string Health, string? Version);
+internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind, string Health, string? Version,
+    bool Drained);
 
 /// <summary>A backup file. Index is the log index of its state; Registers is their number.</summary>
 internal sealed record BackupJson(string File, long Index, int Epoch, long StateBytes, int Registers, IReadOnlyList<string> Voters,
@@ -67,14 +68,24 @@ internal sealed record LockJson(
     public IReadOnlyList<KeptBackJson>? KeptBack { get; init; }
 }
 
-/// <summary>A holder or a waiter. Seconds is how long it has held or waited; null if longer than the answering node has run.</summary>
+/// <summary>A holder or a waiter. Seconds is how long it has held or waited. If that is unknown, it is over MinimumSeconds.</summary>
 internal sealed record ClaimJson(
     string Client, long Session, long Request, long Owner, string Mode, int Permits, string? Token, double? Seconds, string? Value,
-    string? Label, string? TraceId, string? Node);
+    string? Label, string? TraceId, string? Node, double? MinimumSeconds);
 
-internal sealed record LocksJson(int Count, IReadOnlyList<LockJson> Locks);
+internal sealed record LocksJson(int Count, IReadOnlyList<LockJson> Locks)
+{
+    /// <summary>In a list, the locks that have only a lock delay or waiters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Core.Locks.UnheldLock>? Unheld { get; init; }
+}
 
-internal sealed record SessionJson(long Session, string Client, double TtlSeconds, int Requests, string? Node = null);
+internal sealed record SessionJson(long Session, string Client, double TtlSeconds, int Requests, string? Node,
+    IReadOnlyList<Core.Sessions.ListedRequest> Examples)
+{
+    public static SessionJson Of(SessionStatus open) =>
+        new(open.Session, open.Client, open.TimeToLive.TotalSeconds, open.Requests, open.Node, open.Examples);
+}
 
 internal sealed record SessionsJson(int Count, IReadOnlyList<SessionJson> Sessions);
 
@@ -96,7 +107,13 @@ internal sealed record KeptBackJson(string Client, string Token, double Seconds)
 
 internal sealed record ReleaseJson(string Name, string By, int Count, IReadOnlyList<TakenJson> Taken, IReadOnlyList<KeptBackJson> Freed);
 
-internal sealed record DecidedJson(string Name, string? Value);
+/// <summary>A register. A value that is not UTF-8 is in Base64 instead. Both are null if no value is decided.</summary>
+internal sealed record DecidedJson(string Name, string? Value,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? Base64 = null)
+{
+    public static DecidedJson Of(string name, byte[]? value) =>
+        value is not null && StoredValue.ExactTextOf(value) is { } text ? new(name, text) : new(name, Value: null, value);
+}
 
 internal sealed record TransactionJson(string Id, string Protocol, string Process, string Place, string State, double Seconds,
     string Awaited);

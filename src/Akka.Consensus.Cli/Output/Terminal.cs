@@ -45,6 +45,20 @@ internal static class Terminal
         return Console.OpenStandardOutput();
     }
 
+    /// <summary>Writes a stored value. A file or a pipe gets exactly its bytes, and a terminal only what is safe to show.</summary>
+    public static void WriteValue(ReadOnlySpan<byte> value)
+    {
+        if (Replaced.Value is null && IsRedirected)
+        {
+            using var output = OpenOutput();
+            output.Write(value);
+        }
+        else
+        {
+            Out.Lines(StoredValue.TextOf(value).ReplaceLineEndings("\n").TrimEnd('\n').Replace('\t', ' ').Split('\n'));
+        }
+    }
+
     /// <summary>Whether the output goes to a file or a pipe.</summary>
     public static bool IsRedirected => Console.IsOutputRedirected;
 

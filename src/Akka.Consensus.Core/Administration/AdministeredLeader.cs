@@ -241,8 +241,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             election.IsDrained = _mayStop;
             if (!_mayStop && !_isShuttingDown)
                 Vote.Cancel();
-            return new RequestRefused(number, $"Without {self}, only {others.Count} of {voters.Length} voters are reachable and not "
-                + "drained. Restart the drained voters, or start or add others first.");
+            return new RequestRefused(number, DrainRefusal.Of(self, voters, others));
         }
 
         if (!election.IsDrained)

@@ -148,6 +148,9 @@ internal class Autopilot(Roster roster, GroupSettings settings)
         return vacancies > 0 && (isNew || Spares(healthy.Select(v => v.Member), present).Take(vacancies).Contains(node));
     }
 
+    /// <summary>Whether a member has said that it is drained, or is shutting down.</summary>
+    public bool IsStopping(TimeSpan now, NodeId member) => roster.StopOf(now, member) is not null;
+
     /// <summary>Whether a learner is a later incarnation of a voter.</summary>
     protected virtual bool Succeeds(NodeId learner, NodeId voter) => NodeName.AreNamesakes(learner, voter);
 

@@ -49,7 +49,11 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     {
         BeginBallot(now);
         var answer = members.Describe(now, number);
-        var judged = answer.Membership.Members.Zip(answer.Progress, (member, known) => known with { Health = Judge(now, member, known) });
+        var judged = answer.Membership.Members.Zip(answer.Progress, (member, known) => known with
+        {
+            Health = Judge(now, member, known),
+            IsDrained = known.IsHeard && IsDrained(now, member.Id),
+        });
         return answer with { Progress = [.. judged] };
     }
 
@@ -69,6 +73,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
                 Health = HealthOf(voter.Node, voter.IsHeard),
                 Zone = ReportOf(voter.Node)?.Zone ?? "",
                 MayBootstrap = ReportOf(voter.Node) is { MayBootstrap: true },
+                IsDrained = voter.IsHeard && IsDrained(now, voter.Node),
             })],
         };
 
@@ -97,6 +102,11 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
 
     private List<HealthVerdict> Verdicts(TimeSpan now) =>
         [.. Describe(now, number: 0).Progress.Select(member => new HealthVerdict(member.Id, member.Health))];
+
+    /// <summary>A drained node that has given its vote away answers no heartbeats. Only its greetings tell.</summary>
+    private bool IsDrained(TimeSpan now, NodeId node) => node == self ? leader.Election.IsDrained
+        : leader.Membership.IsVoter(node) ? leader.Election.WasDrained(node)
+        : members.Autopilot.IsStopping(now, node);
 
     private MemberHealth Judge(TimeSpan now, Member member, MemberProgress known)
     {

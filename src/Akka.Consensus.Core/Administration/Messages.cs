@@ -40,6 +40,9 @@ internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
 
     /// <summary>Its version of the product; empty if it does not answer, or the leader does not report that.</summary>
     public string Release { get; init; } = "";
+
+    /// <summary>Whether it is drained, or is shutting down.</summary>
+    public bool IsDrained { get; init; }
 }
 
 /// <summary>The members, after a quorum round.</summary>

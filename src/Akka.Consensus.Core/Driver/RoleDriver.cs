@@ -15,6 +15,7 @@ namespace Akka.Consensus.Core.Driver;
 internal class RoleDriver(RoleAddress self, IRole core, IRoleHost host, Backlog backlog, JournalSweeper sweeper)
 {
     private readonly List<IEvent> _postponed = [];
+    private readonly Queue<IEvent> _unwritten = new();
 
     // The store would write concurrent snapshots in any order, and an older one could replace a newer one.
     private readonly Queue<Snapshot> _unsaved = new();
@@ -27,6 +28,9 @@ internal class RoleDriver(RoleAddress self, IRole core, IRoleHost host, Backlog 
 
     /// <summary>The outcomes that wait for the journal.</summary>
     public IEnumerable<IOutcome> Untold => Writes.Waiting.Select(effect => effect.Outcome).OfType<IOutcome>();
+
+    /// <summary>The events that the journal has not confirmed yet.</summary>
+    public IEnumerable<IEvent> Unwritten => _unwritten;
 
     private WriteOrder<Effect> Writes => field ??= new WriteOrder<Effect>(Release);
 
@@ -89,6 +93,7 @@ internal class RoleDriver(RoleAddress self, IRole core, IRoleHost host, Backlog 
     public void Written(long number, IEvent change)
     {
         backlog.Done();
+        _unwritten.Dequeue();
         if (change is ICheckpoint)
             DeleteBefore(number);
         Writes.Written();
@@ -138,6 +143,7 @@ internal class RoleDriver(RoleAddress self, IRole core, IRoleHost host, Backlog 
     {
         backlog.Defer();
         Writes.Begin();
+        _unwritten.Enqueue(change);
         host.Append(change);
     }
 

@@ -18,7 +18,10 @@ internal sealed record Obstacle(Claimant Claimant, string? WaitsFor);
 /// <param name="Obstacles">The first of the claims in its way. Empty if only a lock delay is.</param>
 internal sealed record Contended(string Name, int Holding, int Waiting, TimeSpan Waited, Claimant First, IReadOnlyList<Obstacle> Obstacles)
 {
-    public int Size => WireSize.Of(4, Name) + First.Size + Obstacles.Sum(o => o.Claimant.Size + WireSize.Of(0, o.WaitsFor));
+    /// <summary>Whether they have waited longer than <see cref="Waited"/>, for a time that the answering node does not know.</summary>
+    public bool IsWaitedPartial { get; init; }
+
+    public int Size => WireSize.Of(5, Name) + First.Size + Obstacles.Sum(o => o.Claimant.Size + WireSize.Of(0, o.WaitsFor));
 }
 
 /// <summary>The answer to <see cref="ContentionQuery"/>.</summary>

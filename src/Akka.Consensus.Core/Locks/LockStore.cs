@@ -51,6 +51,10 @@ internal sealed class LockStore(int recent)
         return _claims.OfSession(session);
     }
 
+    /// <summary>Some claims of a session, for a query: the newest of those that are objects, and the oldest of the packed ones.</summary>
+    public IEnumerable<Claim> SomeOf(SessionId session, int ofEach) =>
+        _claims.OfSession(session).TakeLast(ofEach).Concat(_packed.OfSession(session, ofEach).Select(named => named.FirstHolder!));
+
     /// <summary>The claims of the owner of a claim that is an object, oldest request first.</summary>
     public IReadOnlyCollection<Claim> ClaimsOf(OwnerId ownerId) => _claims.Of(ownerId);
 

@@ -8,24 +8,44 @@ internal partial class LockTable
     private const int MaxLocksExamined = 256;
     private const int MaxWaitersExamined = 128;
     private const int MaxObstacles = 8;
+    private const int MaxRequestsExamined = 64;
 
     private readonly HashSet<NamedLock> _contended = [];
     private readonly PrefixCounts _counts = new();
     private readonly Incidents _deadlocks = new(IncidentKind.Deadlock);
     private readonly Incidents _losses = new(IncidentKind.Loss);
     private Callers _callers = new();
+    private TimeSpan? _caughtUpAt;
+
+    // The operator who is ending a session. The events of its locks are replicated state, and do not name one.
+    private string? _endedBy;
 
     /// <summary>What the claims of one piece of work have in common. Few callers name an owner, but many have a trace.</summary>
     private readonly record struct Work(OwnerId Owner, string? Trace);
 
     public string? NodeOf(SessionId session) => _callers.NodeOf(session);
 
+    public void CaughtUpAt(TimeSpan now) => _caughtUpAt = now;
+
+    /// <summary>The application's locks come first, because a member of a cluster may hold thousands of leases.</summary>
+    public IReadOnlyList<ListedRequest> ExamplesOf(SessionId session) =>
+    [
+        .. _store.SomeOf(session, MaxRequestsExamined)
+            .Select(claim => new ListedRequest(claim.Places[0].Lock.Name, _callers.Of(claim.Owner)?.Label, claim.IsHeld))
+            .OrderBy(request => request.Name.StartsWith("akka.", StringComparison.Ordinal)).Take(ListedSession.MaxExamples),
+    ];
+
     /// <summary>The caller of a holder or a waiter; null if this node knows nothing of it.</summary>
     public Caller? CallerOf(RequestId claim) => _callers.Of(claim);
 
     /// <summary>A holder or a waiter, as people see it.</summary>
     public Claimant Describe(TimeSpan now, ClaimView claim) =>
-        new(claim, Usage.ClientOf(claim.Owner.Session).Value ?? "", now - claim.Since) { Caller = _callers.Of(claim.Owner) };
+        new(claim, Usage.ClientOf(claim.Owner.Session).Value ?? "", now - claim.Since)
+        {
+            Caller = _callers.Of(claim.Owner),
+            MinimumAge = claim.Since is null ? now - _caughtUpAt : null,
+            Delay = _store.Peek(claim.Owner)?.Delay ?? TimeSpan.Zero,
+        };
 
     private ContentionAnswer Answer(TimeSpan now, ContentionQuery query)
     {
@@ -69,8 +89,11 @@ internal partial class LockTable
     {
         var own = named.Waiters.Take(MaxWaitersExamined).Where(w => FirstObstacleOf(w) == named && !_callers.IsStandby(w.Owner)).ToList();
         return new Contended(named.Name, named.Holders.Count, own.Count + Math.Max(0, named.Waiters.Count - MaxWaitersExamined),
-            new TimeSpan(own.Sum(w => (now - w.Since)?.Ticks ?? 0)), Brief(named.First!),
-            [.. obstacles.Select(o => new Obstacle(Brief(o.Claim), o.WaitsFor?.Name))]);
+            new TimeSpan(own.Sum(w => (now - (w.Since ?? _caughtUpAt))?.Ticks ?? 0)), Brief(named.First!),
+            [.. obstacles.Select(o => new Obstacle(Brief(o.Claim), o.WaitsFor?.Name))])
+        {
+            IsWaitedPartial = named.Waiters.Count > MaxWaitersExamined || own.Exists(w => w.Since is null),
+        };
 
         Claimant Brief(Claim claim) => Describe(now, LockViews.Of(named, claim) with { Value = null });
     }
@@ -121,6 +144,6 @@ internal partial class LockTable
             hasWaited ? length : default, isLost || kind == LockEventKind.Released ? length : default, isLost ? 1 : 0));
         var session = claim.Owner.Session;
         if (isLost)
-            _losses.Add(Now, name, _describe(session) ?? "", kind == LockEventKind.Revoked ? by ?? "" : "", NodeOf(session));
+            _losses.Add(Now, name, _describe(session) ?? "", (kind == LockEventKind.Revoked ? by : _endedBy) ?? "", NodeOf(session));
     }
 }

@@ -84,7 +84,9 @@ internal partial class LockTable : IRequestStateMachine
             _ => LockEventKind.Ended,
         }, session, by);
         _revoked.End(session.Session);
+        _endedBy = by;
         EndSession(index, session.Session, isLost: how != SessionEnd.Closed);
+        _endedBy = null;
         _callers.End(session.Session);
     }
 

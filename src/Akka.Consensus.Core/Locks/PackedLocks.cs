@@ -37,7 +37,8 @@ internal sealed class PackedLocks
         _bySession.TryGetValue(owner.Session, out var own) && own.TryFind(owner.Sequence, out var slot) ? Copy(slot) : null;
 
     /// <summary>Copies of the locks of a session.</summary>
-    public NamedLock[] OfSession(SessionId session) => _bySession.TryGetValue(session, out var own) ? [.. own.All.Select(Copy)] : [];
+    public NamedLock[] OfSession(SessionId session, int most = int.MaxValue) =>
+        _bySession.TryGetValue(session, out var own) ? [.. own.All.Take(most).Select(Copy)] : [];
 
     /// <summary>Like <see cref="All"/>, for the names after a given one.</summary>
     public IEnumerable<NamedLock> After(string name) => _byName.After(name).Select(Copy);

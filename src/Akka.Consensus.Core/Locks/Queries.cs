@@ -17,6 +17,9 @@ internal sealed record LockQuery(ClientId Client, long Id, string? Name, string 
     /// </summary>
     public bool IsCompact { get; init; }
 
+    /// <summary>Whether the answer should have <see cref="LockQueryAnswer.Unheld"/>. A node of 1.0 ignores it.</summary>
+    public bool WantsUnheld { get; init; }
+
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name)) && ResourceName.IsBounded(After);
 }
 
@@ -86,7 +89,13 @@ internal sealed record LockQueryAnswer(long Id, IReadOnlyList<HeldLock> Locks, b
 {
     /// <summary>The answer contains all held locks up to this name. The next query starts after it.</summary>
     public string UpTo { get; init; } = "";
+
+    /// <summary>The locks in the same range that are in use, but have no holder.</summary>
+    public IReadOnlyList<UnheldLock> Unheld { get; init; } = [];
 }
+
+/// <summary>A lock without a holder that has a lock delay, or waiters that also wait for another lock.</summary>
+internal sealed record UnheldLock(string Name, int Waiting, bool IsDelayed);
 
 /// <summary>A holder of a lock, or a waiter.</summary>
 /// <param name="Claim">The claim. Its time is meaningful only on the answering node: use <paramref name="Age"/>.</param>
@@ -97,8 +106,14 @@ internal sealed record Claimant(ClaimView Claim, string Client, TimeSpan? Age)
     /// <summary>Who asked; null if the answering node does not know.</summary>
     public Caller? Caller { get; init; }
 
+    /// <summary>Without an <see cref="Age"/>, how long the answering node has known of it.</summary>
+    public TimeSpan? MinimumAge { get; init; }
+
+    /// <summary>The lock delay that it has asked for.</summary>
+    public TimeSpan Delay { get; init; }
+
     /// <summary>Its largest size in a message, in bytes.</summary>
-    public int Size => WireSize.Of(7, Client, Claim.Value) + (Caller?.Size ?? 0);
+    public int Size => WireSize.Of(Delay > TimeSpan.Zero ? 8 : 7, Client, Claim.Value) + (Caller?.Size ?? 0);
 }
 
 /// <summary>The answer to <see cref="QueueQuery"/>.</summary>

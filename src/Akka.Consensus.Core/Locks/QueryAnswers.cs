@@ -24,21 +24,26 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
     {
         var (page, bytes, looked, upTo) = (new List<HeldLock>(), 0, 0, query.After);
         var (positions, mostItems) = (new Dictionary<HeldLock, int>(), query.IsCompact ? int.MaxValue : limits.MaxPageItems);
+        var unheld = new List<UnheldLock>();
         foreach (var (name, view) in locks.Scan(query.Name, query.After))
         {
+            var isListed = view is not null || query.WantsUnheld;
             var held = view is { } found ? Describe(found) : null;
             if (held is not null && query.IsCompact)
                 held = ReferToEarlier(held, page.Count + 1, positions);
-            bytes += held is null ? 0 : SizeOf(held);
-            var isFull = page.Count == mostItems || (page.Count > 0 && bytes > _pageBytes);
-            if (looked++ == limits.MaxScanned || (held is not null && isFull))
-                return new LockQueryAnswer(query.Id, page, IsComplete: false) { UpTo = upTo };
+            bytes += held is not null ? SizeOf(held) : isListed ? WireSize.Of(2, name) : 0;
+            var count = page.Count + unheld.Count;
+            var isFull = count == mostItems || (count > 0 && bytes > _pageBytes);
+            if (looked++ == limits.MaxScanned || (isListed && isFull))
+                return new LockQueryAnswer(query.Id, page, IsComplete: false) { UpTo = upTo, Unheld = unheld };
             if (held is not null)
                 page.Add(held);
+            else if (isListed)
+                unheld.Add(new UnheldLock(name, locks.CountWaiting(name), IsDelayed: locks.DelaysOf(name).Any()));
             upTo = name;
         }
 
-        return new LockQueryAnswer(query.Id, page, IsComplete: true) { UpTo = upTo };
+        return new LockQueryAnswer(query.Id, page, IsComplete: true) { UpTo = upTo, Unheld = unheld };
     }
 
     private QueueQueryAnswer Answer(TimeSpan now, QueueQuery query)

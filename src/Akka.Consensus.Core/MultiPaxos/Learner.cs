@@ -37,6 +37,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     // Whether it has caught up since its start, or since another node's snapshot. Until then, the present is not the time of an entry.
     private bool _isLive;
 
+    // Whether the state has been told the time since it was last restored.
+    private bool _isDated;
+
     // See ChosenFeed.Recovered. It is kept, because the leader's feed does not say it.
     private LogIndex _recovered;
 
@@ -131,6 +134,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <summary>Repeats unanswered requests.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
+        if (!_isDated)
+            Date(now);
+
         // The acceptor may have restarted. Then it knows neither the applied index nor the snapshot.
         // On a node that does not vote, it reports the applied index to the leader.
         if (((!_hasAsked && !_isFed) || !quorum.Members.Contains(self)) && HaltReason is null)
@@ -185,6 +191,8 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
                     Apply(_isLive && index > _recovered ? now : TimeSpan.MinValue, index, chosen.Entries[i], effects);
                 }
 
+                if (Applied > before && (!_isLive || before < _recovered))
+                    Date(now);
                 _isLive |= !chosen.HasMore;
             }
         }
@@ -277,12 +285,18 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private bool Install(Snapshot snapshot, Effects effects)
     {
         RestoreFrom(snapshot);
-        (_hasProgressed, _isLive) = (true, false);
+        (_hasProgressed, _isLive, _isDated) = (true, false, false);
         _snapshots.Store(snapshot, effects);
         if (HaltReason is not null)
             return false;
         Ask(effects);
         return true;
+    }
+
+    private void Date(TimeSpan now)
+    {
+        _isDated = true;
+        state.CaughtUpAt(now);
     }
 
     private void Apply(TimeSpan now, LogIndex index, Command entry, Effects effects)

@@ -86,6 +86,14 @@ internal interface IRequestStateMachine
     /// <summary>The node on which a session's client runs; null if it is not known. Only for display.</summary>
     string? NodeOf(SessionId session) => null;
 
+    /// <summary>A few of the requests of a session that hold or wait. Only for display.</summary>
+    IReadOnlyList<ListedRequest> ExamplesOf(SessionId session) => [];
+
+    /// <inheritdoc cref="IStateMachine.CaughtUpAt"/>
+    void CaughtUpAt(TimeSpan now)
+    {
+    }
+
     /// <summary>Answers a query; null if the state machine sends the answer itself, later.</summary>
     ReplicaAnswer? Answer(TimeSpan now, LogIndex applied, Query query);
 

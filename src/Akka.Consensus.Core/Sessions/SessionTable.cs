@@ -76,6 +76,8 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         return changes;
     }
 
+    public void CaughtUpAt(TimeSpan now) => inner.CaughtUpAt(now);
+
     public void Apply(TimeSpan now, LogIndex index, Command command, Effects effects)
     {
         inner.Now = now;
@@ -137,8 +139,10 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 FlushAnswers(effects);
                 break;
             case SessionQuery query:
-                var opened = SessionsAfter(query.After)
-                    .Select(s => new ListedSession(s, inner.CountOf(s.Session), inner.NodeOf(s.Session)));
+                var opened = SessionsAfter(query.After).Select(s => new ListedSession(s, inner.CountOf(s.Session), inner.NodeOf(s.Session))
+                {
+                    Examples = query.WantsExamples ? inner.ExamplesOf(s.Session) : [],
+                });
                 var page = inner.Queries.Page(opened, SizeOf, inner.Queries.MaxPageBytes, out var isComplete);
                 effects.Send(RoleAddress.Client(query.Client), new SessionQueryAnswer(query.Id, page, isComplete) { Applied = applied });
                 break;
@@ -370,5 +374,6 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     private Answer ReadAnswer(StateReader reader) =>
         reader.ReadNumber() is not 0 and var ofSession ? new EndSessionAnswer(ofSession == 2) : inner.ReadAnswer(reader);
 
-    private static int SizeOf(ListedSession opened) => WireSize.Of(3, opened.View.Client.Value, opened.Node);
+    private static int SizeOf(ListedSession opened) =>
+        WireSize.Of(3, opened.View.Client.Value, opened.Node) + opened.Examples.Sum(example => WireSize.Of(1, example.Name, example.Label));
 }

@@ -140,6 +140,10 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
 
     public string? NodeOf(SessionId session) => inner.NodeOf(session);
 
+    public IReadOnlyList<ListedRequest> ExamplesOf(SessionId session) => inner.ExamplesOf(session);
+
+    public void CaughtUpAt(TimeSpan now) => inner.CaughtUpAt(now);
+
     public ReplicaAnswer? Answer(TimeSpan now, LogIndex applied, Query query)
     {
         if (query is not StateMachineQuery asked)

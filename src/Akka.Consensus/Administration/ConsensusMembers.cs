@@ -98,7 +98,10 @@ public sealed class ConsensusMembers : IConsensusMembers
     public async Task TransferLeadershipAsync(string node, CancellationToken cancellationToken = default)
     {
         var id = MemberChange.IdOf(node);
-        id = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership.Resolve(id);
+        var present = await _client.ListAsync(cancellationToken).ConfigureAwait(false);
+        id = present.Membership.Resolve(id);
+        if (present.Leader != id && present.Progress.Any(member => member.Id == id && member.IsDrained))
+            throw new OperationRefusedException(DrainedCannotLead(id.Value));
         await RepeatAsync(() => _client.AskLeaderAsync((client, number) => new TransferLeadership(client, number, id), cancellationToken),
             answer => answer.Leader == id, $"{id} did not become the leader. Start it, or restart it if it was drained.", cancellationToken)
             .ConfigureAwait(false);
@@ -126,6 +129,8 @@ public sealed class ConsensusMembers : IConsensusMembers
             cancellationToken).ConfigureAwait(false);
     }
 
+    internal static string DrainedCannotLead(string node) => $"{node} is drained, so it cannot become the leader. Restart it first.";
+
     private static string WhyNotVoting(MemberProgress voter, bool seats) => $"{voter.Id} is a voter, but does not vote. " + (voter.IsHeard
         ? "The node is reachable, but does not store new entries. See its log, then repair it or replace it with a node that has a new id."
         : Remedies.ForGroup(seats).UnreachableNewVoter);
@@ -137,6 +142,7 @@ public sealed class ConsensusMembers : IConsensusMembers
         {
             Health = progress.Health,
             Version = progress.Release.Length > 0 ? progress.Release : null,
+            IsDrained = progress.IsDrained,
         })],
         [.. answer.Membership.Retired.Select(id => id.Value)]);
 

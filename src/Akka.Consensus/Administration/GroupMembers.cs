@@ -30,4 +30,7 @@ public sealed record GroupMember(string Id, MemberRole Role, long Since, bool An
 
     /// <summary>The version that the member runs; null if it is unreachable.</summary>
     public string? Version { get; init; }
+
+    /// <summary>Whether the node is drained, or is shutting down. It avoids leading until it restarts.</summary>
+    public bool IsDrained { get; init; }
 }

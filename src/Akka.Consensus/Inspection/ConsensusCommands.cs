@@ -25,7 +25,7 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
         ["status"] = "Show the group's health and recommended actions.",
         ["blockers"] = "List the lock holders that cause the most waiting.",
         ["top"] = "Show recent lock activity by name prefix.",
-        ["locks"] = "List the held locks, or show the holders and waiters of the named lock.",
+        ["locks"] = "List the application's locks, or show the holders and waiters of the named lock.",
         ["sessions"] = "List the open client sessions.",
         ["log"] = "Show the most recent lock events.",
         ["history"] = "Show the most recent events of the named lock.",
@@ -60,9 +60,11 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
             ("status", []) => Marked(await _inspector.GetSummaryAsync(stop).ConfigureAwait(false), GroupLines.Of),
             ("blockers", []) => Marked(await _inspector.GetContentionAsync(stop).ConfigureAwait(false), LockLines.Of),
             ("top", []) => Marked(await _inspector.GetActivityAsync(stop).ConfigureAwait(false), LockLines.Of),
-            ("locks", []) => LockLines.Of(await locks.ListAsync(cancellationToken: stop).ConfigureAwait(false)),
+            ("locks", [] or ["--all"] or ["--prefix", _]) => LockLines.Of(await LockSearch.ListAsync(
+                locks, arguments is [_, var prefix] ? prefix : "", arguments is ["--all"], timeout: null, stop).ConfigureAwait(false)),
             ("locks", [var one]) => LockLines.Of(await locks.DescribeAsync(one, cancellationToken: stop).ConfigureAwait(false)),
-            ("sessions", []) => LockLines.Of(await locks.ListSessionsAsync(cancellationToken: stop).ConfigureAwait(false)),
+            ("sessions", []) => LockLines.Of(
+                await ((ReplicatedLocks)locks).ListSessionsAsync(withExamples: true, timeout: null, stop).ConfigureAwait(false)),
             ("log", []) => await EventsAsync(name: null, stop).ConfigureAwait(false),
             ("history", [var one]) => await EventsAsync(one, stop).ConfigureAwait(false),
             ("cluster", [] or ["show"]) => GroupLines.OfMembers(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
@@ -78,8 +80,9 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
             ("transactions", []) => TransactionLines.Of(await TransactionsAsync(stop).ConfigureAwait(false)),
             ("transactions", ["details" or "--details"]) => TransactionLines.OfReports(await TransactionsAsync(stop).ConfigureAwait(false)),
             _ => throw new ArgumentException($"The command '{name}' is unknown, or has the wrong arguments. The commands are status, "
-                + "blockers, top, locks [NAME], sessions, log, history NAME, cluster [members | actors | down MEMBER | leave MEMBER], "
-                + "partitions, state-machines and transactions [details].", nameof(name)),
+                + "blockers, top, locks [NAME | --prefix TEXT | --all], sessions, log, history NAME, "
+                + "cluster [members | actors | down MEMBER | leave MEMBER], partitions, state-machines and transactions [details].",
+                nameof(name)),
         };
         return [.. lines.Select(Printable.Text)];
     }

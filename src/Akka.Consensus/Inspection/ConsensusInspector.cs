@@ -115,7 +115,10 @@ public sealed class ConsensusInspector
         List<ContendedLock> locks =
         [
             .. answer.Locks.Select(l => new ContendedLock(l.Name, l.Holding, l.Waiting, l.Waited, StatusMapping.Of(l.First),
-                [.. l.Obstacles.Select(o => new BlockingClaim(StatusMapping.Of(o.Claimant), o.WaitsFor))])),
+                [.. l.Obstacles.Select(o => new BlockingClaim(StatusMapping.Of(o.Claimant), o.WaitsFor))])
+            {
+                IsWaitedPartial = l.IsWaitedPartial,
+            }),
         ];
 
         // A node that has started from a snapshot does not know which waiters are standbys. At these locks all are.
@@ -140,41 +143,21 @@ public sealed class ConsensusInspector
         public async Task<LockDetails> DescribeAsync(string name) => StatusMapping.Of(
             await AskAsync<QueueQueryAnswer>(id => new QueueQuery(default, id, name, IsLinearizable: true)).ConfigureAwait(false));
 
-        /// <summary>One page of the held locks with a prefix, after a name.</summary>
-        public async Task<Page<LockStatus>> SearchAsync(string prefix, string after)
-        {
-            var (from, isFirst) = string.CompareOrdinal(after, prefix) < 0 ? (prefix, true) : (after, false);
-            var exact = isFirst ? (await ListAsync(prefix, "").ConfigureAwait(false)).Locks : [];
-            var page = await ListAsync(name: null, from).ConfigureAwait(false);
-            return new Page<LockStatus>([.. exact.Concat(page.Locks).Where(l => Matches(l.Name)).Select(StatusMapping.Of)],
-                !page.IsComplete && Matches(page.UpTo) ? page.UpTo : null);
+        /// <summary>The locks with a prefix after a name, as many as fill a page.</summary>
+        public Task<LockListing> SearchAsync(string prefix, string after) =>
+            new LockSearch(AskAsync<LockQueryAnswer>, prefix).ReadPageAsync(after);
 
-            bool Matches(string name) => name.StartsWith(prefix, StringComparison.Ordinal);
-        }
-
-        public async Task<List<LockStatus>> SearchAllAsync(string prefix)
-        {
-            var all = new List<LockStatus>();
-            for (var after = prefix; after is not null;)
-            {
-                var page = await SearchAsync(prefix, after).ConfigureAwait(false);
-                all.AddRange(page.Items);
-                after = page.Next;
-            }
-
-            return all;
-        }
+        public async Task<IReadOnlyList<LockStatus>> SearchAllAsync(string prefix) =>
+            (await new LockSearch(AskAsync<LockQueryAnswer>, prefix).ReadAllAsync().ConfigureAwait(false)).Items;
 
         public async Task<Page<SessionStatus>> ListSessionsAsync(long after)
         {
-            var page = await AskAsync<SessionQueryAnswer>(id => new SessionQuery(default, id, new SessionId(after), IsLinearizable: true))
+            var page = await AskAsync<SessionQueryAnswer>(
+                id => new SessionQuery(default, id, new SessionId(after), IsLinearizable: true) { WantsExamples = true })
                 .ConfigureAwait(false);
             return new Page<SessionStatus>([.. page.Sessions.Select(StatusMapping.Of)],
                 page is { IsComplete: false, Sessions: [.., var last] } ? $"{last.View.Session.Value}" : null);
         }
-
-        private Task<LockQueryAnswer> ListAsync(string? name, string after) =>
-            AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, name, after, IsLinearizable: true));
     }
 }
 

@@ -16,11 +16,15 @@ internal static class Diagnosis
         if (!hasQuorum)
         {
             var silent = status.Members.Where(m => !m.Reachable).Select(m => m.Id).ToList();
-            var remedy = silent.Count > 0
-                ? $"{status.AnsweredBy} cannot reach {string.Join(", ", silent)}. {remedies.UnreachableMajority}"
-                : "If this persists for more than a few seconds, see the nodes' logs.";
-            return new GroupSummary(IsHealthy: false,
-                $"The group has no quorum. No lock is granted until {voters / 2 + 1} of the {voters} voters are available.",
+
+            // That is also how an ordinary failover looks, and it needs no repair.
+            var hasMajority = VoterPolicy.KeepsQuorum(voters, status.Members.Where(m => m.Reachable));
+            var remedy = hasMajority
+                ? "A change of leader takes a few seconds. If this lasts longer, see the nodes' logs."
+                : $"{status.AnsweredBy} cannot reach {string.Join(", ", silent)}. {remedies.UnreachableMajority}";
+            return new GroupSummary(IsHealthy: false, hasMajority
+                    ? $"No leader responds, although {voters - silent.Count} of the {voters} voters are reachable. No lock is granted."
+                    : $"The group has no quorum. No lock is granted until {voters / 2 + 1} of the {voters} voters are available.",
                 [.. SecondGroup.Problems(status.ForeignMembers), .. status.DatabaseProblem, remedy], status, contention)
             {
                 LacksQuorum = true,
@@ -46,7 +50,11 @@ internal static class Diagnosis
     }
 
     public static IReadOnlyList<string> NoticesOf(GroupStatus status) =>
-        [.. BootstrapNotices(status), .. status.TransactionProblems.Where(ParticipantProblems.IsNotice)];
+    [
+        .. status.Members.Where(m => m.IsDrained).Select(m => $"{m.Id} is drained, or is shutting down. Restart it to undo a drain."),
+        .. BootstrapNotices(status),
+        .. status.TransactionProblems.Where(ParticipantProblems.IsNotice),
+    ];
 
     private static IReadOnlyList<string> BootstrapNotices(GroupStatus status) =>
         string.Join(", ", status.Members.Where(m => m.MayBootstrap).Select(m => NodeName.Of(new Core.NodeId(m.Id)))) is [_, ..] names
@@ -58,8 +66,8 @@ internal static class Diagnosis
     {
         null => "Lock contention is shown after all voters are upgraded.",
         { Blockers: [var worst, ..] } => $"Requests are waiting for {Words.Count(contention.Count, "lock")}. The top blocker is "
-            + $"{Who(worst)} at '{worst.Name}', with {Words.Count(worst.Waiting, "request")} waiting for {Words.Of(worst.Waited)} in "
-            + "total.",
+            + $"{Who(worst)} at '{worst.Name}', with {Words.Count(worst.Waiting, "request")} waiting for "
+            + $"{Words.AtLeast(worst.Waited, worst.IsWaitedPartial)} in total.",
         _ => "No requests are waiting for a lock.",
     };
 

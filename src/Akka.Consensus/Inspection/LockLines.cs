@@ -10,15 +10,16 @@ internal static class LockLines
 {
     private const int MaxPadding = 60;
 
-    public static IEnumerable<string> Of(IReadOnlyList<LockStatus> held) => Columns.Lines(
+    public static IEnumerable<string> Of(LockListing listing) => Columns.Lines(
     [
         ["NAME", "HOLDER", "TOKEN", "WAITING", "MODE", "HOLDERS"],
-        .. held.Select(l => new[]
+        .. listing.Items.Select(l => new[]
         {
-            l.Name, l.Holder, l.Token.ToString(), l.Waiting.ToString(CultureInfo.InvariantCulture), Words.Of(l.Mode, l.Permits),
-            l.Holders.ToString(CultureInfo.InvariantCulture),
+            Words.Name(l.Name), l.Holder, l.Token.ToString(), l.Waiting.ToString(CultureInfo.InvariantCulture),
+            Words.Of(l.Mode, l.Permits), l.Holders.ToString(CultureInfo.InvariantCulture),
         }),
-    ]).Append($"Count: {held.Count} locks");
+    ]).Append($"Count: {listing.Items.Count} locks")
+        .Concat(listing.Unheld.Select(l => $"Not held, with {l.Waiting} waiting, because of {Words.Of(l)}: {Words.Name(l.Name)}"));
 
     public static IEnumerable<string> Of(LockDetails details) => Columns.Lines(
     [
@@ -31,8 +32,9 @@ internal static class LockLines
 
     public static IEnumerable<string> Of(IReadOnlyList<SessionStatus> open) => Columns.Lines(
     [
-        ["SESSION", "CLIENT", "TTL", "REQUESTS", "NODE"],
-        .. open.Select(s => new[] { $"{s.Session}", s.Client, Words.Of(s.TimeToLive), $"{s.Requests}", s.Node ?? "" }),
+        ["SESSION", "CLIENT", "TTL", "REQUESTS", "NODE", "LOCKS"],
+        .. open.Select(s =>
+            new[] { $"{s.Session}", s.Client, Words.Of(s.TimeToLive), $"{s.Requests}", s.Node ?? Words.None, Words.RequestsOf(s) }),
     ]).Append($"Count: {open.Count} sessions");
 
     public static IEnumerable<string> Of(Contention contention) => Columns.Lines(
@@ -40,8 +42,8 @@ internal static class LockLines
         ["NAME", "TOKEN", "HELD", "WAITING", "WAITED", "LOCKS", "SESSION", "TRACE", "HOLDER"],
         .. contention.Blockers.Select(b => new[]
         {
-            b.Name, b.Holder?.Token?.ToString() ?? Words.None, Words.Of(b.Holder?.Age), $"{b.Waiting}", Words.Of(b.Waited),
-            $"{b.Locks.Count}",
+            Words.Name(b.Name), b.Holder?.Token?.ToString() ?? Words.None, Words.AgeOf(b.Holder, Words.MoreThan), $"{b.Waiting}",
+            Words.AtLeast(b.Waited, b.IsWaitedPartial, Words.MoreThan), $"{b.Locks.Count}",
             b.Holder?.Request.Session.ToString() ?? Words.None, b.Holder?.TraceId ?? Words.None, Diagnosis.Who(b),
         }),
     ], MaxPadding).Append($"Count: {contention.Blockers.Count} root blockers; {contention.Count} locks have waiters"
@@ -74,7 +76,7 @@ internal static class LockLines
     [
         happened.Index.ToString(),
         Words.Of(happened.Kind),
-        happened.Name.Length > 0 ? happened.Name : Words.None,
+        happened.Name.Length > 0 ? Words.Name(happened.Name) : Words.None,
         clients.Find(happened.Owner.Session)
             ?? (happened.Owner.Session == default ? Words.None : $"session-{happened.Owner.Session.Value}"),
         happened.Token.Value == 0 ? Words.None : happened.Token.ToString(),
@@ -88,7 +90,7 @@ internal static class LockLines
     private static string[] Row(string state, ClaimStatus claim, int permits) =>
     [
         state, claim.Client, $"{claim.Request.Session}", $"{claim.Owner}", Words.ModeOf(claim, permits),
-        claim.Token?.ToString() ?? Words.None, Words.Of(claim.Age), claim.Value ?? "",
+        claim.Token?.ToString() ?? Words.None, Words.AgeOf(claim, Words.MoreThan), claim.Value ?? "",
         ((claim.Label ?? claim.Node) is null ? "" : Words.Who(claim)) + (claim.TraceId is { } trace ? $" trace {trace}" : ""),
     ];
 }

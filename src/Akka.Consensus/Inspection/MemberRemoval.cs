@@ -59,7 +59,7 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
     }
 
     /// <summary>A voter whose member is leaving or was removed still votes for a moment, so only those that are up count.</summary>
-    private static void RequireQuorumWithout(PublishedMember member, List<PublishedMember> members, GroupStatus status)
+    private void RequireQuorumWithout(PublishedMember member, List<PublishedMember> members, GroupStatus status)
     {
         var healthy = status.Members.Where(voter => voter.Health == MemberHealth.Healthy).ToList();
         var votes = healthy.Exists(v => v.Id == member.NodeId && (v.Address ?? member.Address).Split('@')[^1] == member.Address);
@@ -67,7 +67,8 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         if (votes && !VoterPolicy.KeepsQuorum(status.Members.Count, remaining))
         {
             throw new OperationRefusedException($"Without {member.Name}, only {remaining.Count} of {status.Members.Count} voters are "
-                + "available, and all singletons and shards would stop. Start the missing voters first, or use --force.");
+                + "available, and all singletons and shards would stop. Start the missing voters first. To accept the outage, run: "
+                + $"akka-consensus cluster {(isGraceful ? "leave" : "down")} {member.Name} --force");
         }
     }
 

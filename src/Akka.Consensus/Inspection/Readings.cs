@@ -24,7 +24,13 @@ public sealed record Contention(IReadOnlyList<RootBlocker> Blockers, IReadOnlyLi
 /// <param name="FirstWaiter">The first in the queue.</param>
 /// <param name="BlockedBy">At most 8 of the claims in its way. Empty if only a lock delay is.</param>
 public sealed record ContendedLock(string Name, int Holding, int Waiting, TimeSpan Waited, ClaimStatus FirstWaiter,
-    IReadOnlyList<BlockingClaim> BlockedBy);
+    IReadOnlyList<BlockingClaim> BlockedBy)
+{
+    /// <summary>
+    /// Whether <see cref="Waited"/> is only a lower bound, because the queue is long, or a wait began before the answering node started.
+    /// </summary>
+    public bool IsWaitedPartial { get; init; }
+}
 
 /// <summary>A holder that keeps others waiting, or the first waiter if it waits for another lock too.</summary>
 /// <param name="Claim">The claim.</param>
@@ -41,6 +47,9 @@ public sealed record RootBlocker(string Name, ClaimStatus? Holder, int Waiting, 
 {
     /// <summary>Whether it waits for itself through others. The group refuses that only among requests that name their owner.</summary>
     public bool IsInCycle { get; init; }
+
+    /// <inheritdoc cref="ContendedLock.IsWaitedPartial"/>
+    public bool IsWaitedPartial { get; init; }
 }
 
 /// <summary>What the locks have done lately, as one node has seen it since its start.</summary>
@@ -63,7 +72,7 @@ public sealed record PrefixActivity(string Prefix, long Acquires, long Waits, Ti
 /// <param name="Time">When, on this process's clock.</param>
 /// <param name="Name">The first of its locks, or the new leader.</param>
 /// <param name="Who">The client, or the former leader.</param>
-/// <param name="Text">The cycle of a deadlock, or the operator who took the lock away; else empty.</param>
+/// <param name="Text">The cycle of a deadlock, or the operator who caused a loss; else empty.</param>
 /// <param name="Count">The number of locks that the client lost at that time; else 1.</param>
 public sealed record Incident(IncidentKind Kind, DateTimeOffset Time, string Name, string Who, string Text, int Count)
 {

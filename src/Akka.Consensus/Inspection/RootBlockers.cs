@@ -17,6 +17,7 @@ internal static class RootBlockers
                     new TimeSpan(behind.Sum(l => l.Waited.Ticks)), [.. behind.Select(l => l.Name)])
                 {
                     IsInCycle = behind.Key.IsInCycle,
+                    IsWaitedPartial = behind.Any(l => l.IsWaitedPartial),
                 })
                 .OrderByDescending(b => b.Waited).ThenByDescending(b => b.Waiting).ThenBy(b => b.Name, StringComparer.Ordinal),
         ];

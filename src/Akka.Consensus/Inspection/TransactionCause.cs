@@ -74,11 +74,18 @@ internal sealed partial record TransactionCause(string State, string Text, strin
 
     private static TransactionCause? FindPreparing(IReadOnlyList<TransactionStatus> reports)
     {
-        var unvoted = reports.Where(r => r.State == "preparing").OrderBy(r => r.Wait is null).ToList();
+        var unvoted = reports.Where(r => r.State is "preparing" or TransactionStatus.StoringVote)
+            .OrderBy(r => r.Wait is null).ToList();
         List<TransactionId> blockers = [.. unvoted.Select(r => r.Wait).OfType<QueueWait>().Select(o => o.Blocker).Distinct()];
-        var cause = Join(blockers.Count > 0 ? "waiting" : "preparing",
-            [.. unvoted.Select(r => (r.Wait is { } wait ? Describe(wait, NameOf(r)) : $"{NameOf(r)} has not voted", r.Place))]);
+        var cause = Join(blockers.Count > 0 ? "waiting" : "preparing", [.. unvoted.Select(r => (CauseOf(r), r.Place))]);
         return cause is null ? null : cause with { Blockers = blockers };
+
+        static string CauseOf(TransactionStatus report) => report switch
+        {
+            { Wait: { } wait } => Describe(wait, NameOf(report)),
+            { State: TransactionStatus.StoringVote } => $"{NameOf(report)} waits for its journal to store its vote",
+            _ => $"{NameOf(report)} has not voted",
+        };
     }
 
     /// <summary>A coordinator of Paxos Commit sees no vote until all are cast, so it also awaits the participants in doubt.</summary>

@@ -12,6 +12,9 @@ internal static partial class Words
 {
     public const string None = "-";
 
+    /// <summary>Marks a lower bound in a table whose cells have no spaces.</summary>
+    public const string MoreThan = ">";
+
     public static string Of(LockMode mode, int permits) => mode switch
     {
         LockMode.Exclusive => "exclusive",
@@ -44,6 +47,23 @@ internal static partial class Words
 
     /// <summary>The best short name of a lock's first holder.</summary>
     public static string Who(LockStatus held) => Who(held.Label, held.Node ?? Process(held.Holder));
+
+    /// <summary>A name, in quotes if it begins or ends with white space, which a table would not show.</summary>
+    public static string Name(string name) => name.AsSpan().Trim().Length == name.Length ? name : $"\"{name}\"";
+
+    /// <summary>What a session holds and waits for.</summary>
+    public static string RequestsOf(SessionStatus session) => string.Join("; ", session.Examples
+        .Select(e => $"{(e.IsHeld ? "holds" : "waits for")} '{e.Name}'{(e.Label is null ? "" : $" ({e.Label})")}"))
+        + (session.Examples.Count > 0 && session.Requests - session.Examples.Count is > 0 and var more ? $"; and {more} more" : "");
+
+    public static string Of(UnheldLock unheld) => unheld.IsDelayed ? "a lock delay" : "its first waiter, which waits for another lock too";
+
+    /// <summary>How long a claim has held or waited.</summary>
+    public static string AgeOf(ClaimStatus? claim, string mark = "at least ") =>
+        claim is { Age: null, MinimumAge: { } least } ? mark + Of(least) : Of(claim?.Age);
+
+    /// <summary>A duration that may be only a lower bound.</summary>
+    public static string AtLeast(TimeSpan time, bool isPartial, string mark = "at least ") => (isPartial ? mark : "") + Of(time);
 
     /// <summary>The machine and the process of a client.</summary>
     public static string Process(string client) => client.LastIndexOf('#') is > 0 and var end ? client[..end] : client;

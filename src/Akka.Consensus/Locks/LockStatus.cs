@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
@@ -76,6 +77,12 @@ public sealed record ClaimStatus(RequestId Request, string Client, long Owner, L
 
     /// <inheritdoc cref="SessionStatus.Node"/>
     public string? Node { get; init; }
+
+    /// <summary>If <see cref="Age"/> is null, how long the answering node has known of it. Otherwise null.</summary>
+    public TimeSpan? MinimumAge { get; init; }
+
+    /// <summary>Its <see cref="LockOptions.Delay"/>.</summary>
+    public TimeSpan Delay { get; init; }
 }
 
 /// <summary>An open session.</summary>
@@ -85,8 +92,15 @@ public sealed record ClaimStatus(RequestId Request, string Client, long Owner, L
 /// <param name="Requests">The number of its requests that hold a lock or wait for one.</param>
 public sealed record SessionStatus(long Session, string Client, TimeSpan TimeToLive, int Requests)
 {
-    /// <summary>The client's node: its name, id or address. Null outside the cluster, or if the answering node does not know it.</summary>
+    /// <summary>
+    /// The client's node: its name, id or address, or its seat and host, as in <c>seat-1@shop-x7</c>. Null outside the cluster, or if the
+    /// answering node does not know it.
+    /// </summary>
     public string? Node { get; init; }
+
+    /// <summary>Some of its requests. Only the console and the commands ask for them.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<ListedRequest> Examples { get; init; } = [];
 }
 
 /// <summary>A page of events.</summary>
@@ -152,6 +166,9 @@ public sealed record MemberStatus(string Id, string? Address, bool Reachable, bo
 
     /// <summary>The voter's <c>akka.consensus.zone</c>; null if it has none, or has not reported it.</summary>
     public string? Zone { get; init; }
+
+    /// <inheritdoc cref="GroupMember.IsDrained"/>
+    public bool IsDrained { get; init; }
 
     /// <summary>Whether the voter has reported that its settings allow it to bootstrap a group.</summary>
     internal bool MayBootstrap { get; init; }

@@ -152,19 +152,8 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     }
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<SessionStatus>> ListSessionsAsync(TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        var found = new List<SessionStatus>();
-        for (var after = new SessionId(0); ; after = new SessionId(found[^1].Session))
-        {
-            var page = await Client.AskAsync<SessionQueryAnswer>(id => new SessionQuery(default, id, after, IsLinearizable: true),
-                timeout, cancellationToken).ConfigureAwait(false);
-            found.AddRange(page.Sessions.Select(StatusMapping.Of));
-            if (page.IsComplete || page.Sessions.Count == 0)
-                return found;
-        }
-    }
+    public Task<IReadOnlyList<SessionStatus>> ListSessionsAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        ListSessionsAsync(withExamples: false, timeout, cancellationToken);
 
     /// <inheritdoc/>
     public async Task<EventPage> ListEventsAsync(EventPosition? after = null, string? name = null, Consistency consistency = default,
@@ -185,6 +174,21 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     public Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         GetStatusAsync(only: null, timeout, cancellationToken);
 
+    internal async Task<IReadOnlyList<SessionStatus>> ListSessionsAsync(bool withExamples, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        var found = new List<SessionStatus>();
+        for (var after = new SessionId(0); ; after = new SessionId(found[^1].Session))
+        {
+            var page = await Client.AskAsync<SessionQueryAnswer>(
+                id => new SessionQuery(default, id, after, IsLinearizable: true) { WantsExamples = withExamples }, timeout,
+                cancellationToken).ConfigureAwait(false);
+            found.AddRange(page.Sessions.Select(StatusMapping.Of));
+            if (page.IsComplete || page.Sessions.Count == 0)
+                return found;
+        }
+    }
+
     /// <summary>Asks one node, or any.</summary>
     internal async Task<GroupStatus> GetStatusAsync(NodeId? only, TimeSpan? timeout, CancellationToken cancellationToken)
     {
@@ -196,6 +200,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
             Health = v.Health,
             Zone = v.Zone.Length > 0 ? v.Zone : null,
             MayBootstrap = v.MayBootstrap,
+            IsDrained = v.IsDrained,
         });
         return new GroupStatus(Client.Settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value,
             [.. members])

@@ -34,7 +34,11 @@ internal static class StatusMapping
     };
 
     public static SessionStatus Of(ListedSession listed) =>
-        new(listed.View.Session.Value, listed.View.Client.Value, listed.View.TimeToLive, listed.Requests) { Node = listed.Node };
+        new(listed.View.Session.Value, listed.View.Client.Value, listed.View.TimeToLive, listed.Requests)
+        {
+            Node = listed.Node,
+            Examples = listed.Examples,
+        };
 
     public static EventPage Of(EventQueryAnswer page, DateTimeOffset now) => new(page.Since, page.UpTo, page.Events, page.IsComplete)
     {
@@ -55,6 +59,8 @@ internal static class StatusMapping
             Label = claimant.Caller?.Label,
             TraceId = claimant.Caller?.Trace,
             Node = claimant.Caller?.Node,
+            MinimumAge = claimant.MinimumAge,
+            Delay = claimant.Delay,
         };
     }
 }

@@ -10,21 +10,32 @@ namespace Akka.Consensus.Security;
 /// </summary>
 internal static class Printable
 {
+    private const int ZeroWidthNonJoiner = 0x200C;
+    private const int ZeroWidthJoiner = 0x200D;
+
     private static readonly SearchValues<char> Usual =
         SearchValues.Create([.. Enumerable.Range(' ', '~' - ' ' + 1).Select(c => (char)c)]);
 
-    /// <summary>The text on one line. U+FFFD replaces each control or format character, line break, or half of a surrogate pair.</summary>
+    /// <summary>
+    /// The text on one line. U+FFFD replaces each control or format character, line break, or half of a surrogate pair. A joiner stays
+    /// after a character outside ASCII, because Persian, Sinhala and emoji are spelled with them.
+    /// </summary>
     public static string Text(string text)
     {
         if (!text.AsSpan().ContainsAnyExcept(Usual))
             return text;
         var shown = new StringBuilder(text.Length);
+        var mayJoin = false;
         foreach (var rune in text.EnumerateRunes())
-            shown.Append(IsShown(rune) ? rune : Rune.ReplacementChar);
+        {
+            shown.Append(IsShown(rune) || (mayJoin && rune.Value is ZeroWidthNonJoiner or ZeroWidthJoiner) ? rune : Rune.ReplacementChar);
+            mayJoin = IsShown(rune) && !rune.IsAscii;
+        }
+
         return shown.ToString();
     }
 
-    /// <summary>A JSON text with \u escapes for the characters that <see cref="Text"/> replaces. Its meaning is unchanged.</summary>
+    /// <summary>A JSON text with \u escapes for the characters that <see cref="Text"/> may replace. Its meaning is unchanged.</summary>
     public static string Json(string json)
     {
         if (!json.AsSpan().ContainsAnyExcept(Usual))

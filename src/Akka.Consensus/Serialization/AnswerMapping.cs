@@ -18,6 +18,8 @@ internal static class AnswerMapping
             case LockQueryAnswer answer:
                 to.LockQueryAnswer = new Proto.LockQueryAnswer { Id = answer.Id, IsComplete = answer.IsComplete, UpTo = answer.UpTo };
                 to.LockQueryAnswer.Locks.AddRange(answer.Locks.Select(ToProto));
+                to.LockQueryAnswer.Unheld.AddRange(
+                    answer.Unheld.Select(l => new Proto.UnheldLock { Name = l.Name, Waiting = l.Waiting, IsDelayed = l.IsDelayed }));
                 return true;
             case QueueQueryAnswer answer:
                 to.QueueQueryAnswer = new Proto.QueueQueryAnswer
@@ -92,6 +94,7 @@ internal static class AnswerMapping
             from.LockQueryAnswer.IsComplete)
         {
             UpTo = from.LockQueryAnswer.UpTo,
+            Unheld = [.. from.LockQueryAnswer.Unheld.Select(l => new UnheldLock(l.Name, l.Waiting, l.IsDelayed))],
         },
         Body.QueueQueryAnswer => new QueueQueryAnswer(from.QueueQueryAnswer.Id, from.QueueQueryAnswer.Name, from.QueueQueryAnswer.Permits,
             [.. from.QueueQueryAnswer.Holders.Select(FromProto)], [.. from.QueueQueryAnswer.Waiters.Select(FromProto)],
@@ -188,11 +191,14 @@ internal static class AnswerMapping
             Token = claim.Token.Value,
             Client = claimant.Client,
             Caller = ContentionMapping.ToProto(claimant.Caller),
+            DelayTicks = claimant.Delay.Ticks,
         };
         if (claim.Value is { } value)
             proto.Value = value;
         if (claimant.Age is { } age)
             proto.AgeTicks = age.Ticks;
+        if (claimant.MinimumAge is { } least)
+            proto.MinimumAgeTicks = least.Ticks;
         return proto;
     }
 
@@ -203,6 +209,8 @@ internal static class AnswerMapping
             claimant.HasAgeTicks ? TimeSpan.FromTicks(claimant.AgeTicks) : null)
         {
             Caller = ContentionMapping.FromProto(claimant.Caller),
+            MinimumAge = claimant.HasMinimumAgeTicks ? TimeSpan.FromTicks(claimant.MinimumAgeTicks) : null,
+            Delay = TimeSpan.FromTicks(claimant.DelayTicks),
         };
 
     private static Proto.ListedSession ToProto(ListedSession opened)
@@ -213,6 +221,7 @@ internal static class AnswerMapping
             Client = opened.View.Client.Value,
             TimeToLiveTicks = opened.View.TimeToLive.Ticks,
             Requests = opened.Requests,
+            Examples = { opened.Examples.Select(e => new Proto.ListedRequest { Name = e.Name, Label = e.Label ?? "", IsHeld = e.IsHeld }) },
         };
         if (opened.Node is { } node)
             proto.Node = node;
@@ -221,7 +230,10 @@ internal static class AnswerMapping
 
     private static ListedSession FromProto(Proto.ListedSession opened) =>
         new(new SessionView(new SessionId(opened.Session), new ClientId(opened.Client), TimeSpan.FromTicks(opened.TimeToLiveTicks)),
-            opened.Requests, opened.HasNode ? opened.Node : null);
+            opened.Requests, opened.HasNode ? opened.Node : null)
+        {
+            Examples = [.. opened.Examples.Select(e => new ListedRequest(e.Name, e.Label.Length > 0 ? e.Label : null, e.IsHeld))],
+        };
 
     public static Proto.LockEvent ToProto(LockEvent happened)
     {
@@ -270,7 +282,7 @@ internal static class AnswerMapping
     private static Proto.VoterStatus ToProto(VoterStatus voter)
     {
         var proto = new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember };
-        (proto.Zone, proto.MayBootstrap) = (voter.Zone, voter.MayBootstrap);
+        (proto.Zone, proto.MayBootstrap, proto.IsDrained) = (voter.Zone, voter.MayBootstrap, voter.IsDrained);
         if (voter.Location is { } location)
             proto.Location = location;
         proto.Health = (int)voter.Health;
@@ -283,5 +295,6 @@ internal static class AnswerMapping
             Health = HealthMapping.FromProto(voter.Health),
             Zone = voter.Zone,
             MayBootstrap = voter.MayBootstrap,
+            IsDrained = voter.IsDrained,
         };
 }

@@ -77,13 +77,17 @@ internal static class ContentionMapping
         Holding = named.Holding,
         Waiting = named.Waiting,
         WaitedTicks = named.Waited.Ticks,
+        IsWaitedPartial = named.IsWaitedPartial,
         First = AnswerMapping.ToProto(named.First),
         Obstacles = { named.Obstacles.Select(ToProto) },
     };
 
     private static Contended FromProto(Proto.Contended named) => new(named.Name, named.Holding, named.Waiting,
         new TimeSpan(named.WaitedTicks), AnswerMapping.FromProto(named.First),
-        [.. named.Obstacles.Select(o => new Obstacle(AnswerMapping.FromProto(o.Claimant), o.HasWaitsFor ? o.WaitsFor : null))]);
+        [.. named.Obstacles.Select(o => new Obstacle(AnswerMapping.FromProto(o.Claimant), o.HasWaitsFor ? o.WaitsFor : null))])
+    {
+        IsWaitedPartial = named.IsWaitedPartial,
+    };
 
     private static Proto.Obstacle ToProto(Obstacle obstacle)
     {

@@ -166,6 +166,7 @@ internal static class OperatorMapping
             IsHeard = member.IsHeard,
             Reached = member.Reached.Value,
             Release = member.Release,
+            IsDrained = member.IsDrained,
         };
         proto.Health = (int)member.Health;
         return proto;
@@ -176,5 +177,6 @@ internal static class OperatorMapping
         {
             Health = HealthMapping.FromProto(member.Health),
             Release = member.Release,
+            IsDrained = member.IsDrained,
         };
 }

@@ -22,6 +22,7 @@ internal static class QueryMapping
                     After = q.After,
                     IsLinearizable = q.IsLinearizable,
                     IsCompact = q.IsCompact,
+                    WantsUnheld = q.WantsUnheld,
                 };
                 if (q.Name is { } only)
                     to.LockQuery.Name = only;
@@ -44,6 +45,7 @@ internal static class QueryMapping
                     Id = q.Id,
                     After = q.After.Value,
                     IsLinearizable = q.IsLinearizable,
+                    WantsExamples = q.WantsExamples,
                 };
                 return true;
             case EventQuery q:
@@ -94,6 +96,7 @@ internal static class QueryMapping
         {
             IsForwarded = from.LockQuery.IsForwarded,
             IsCompact = from.LockQuery.IsCompact,
+            WantsUnheld = from.LockQuery.WantsUnheld,
         },
         Body.QueueQuery =>
             new QueueQuery(new ClientId(from.QueueQuery.Client), from.QueueQuery.Id, from.QueueQuery.Name, from.QueueQuery.IsLinearizable)
@@ -104,6 +107,7 @@ internal static class QueryMapping
             new SessionId(from.SessionQuery.After), from.SessionQuery.IsLinearizable)
         {
             IsForwarded = from.SessionQuery.IsForwarded,
+            WantsExamples = from.SessionQuery.WantsExamples,
         },
         Body.EventQuery => new EventQuery(new ClientId(from.EventQuery.Client), from.EventQuery.Id,
             from.EventQuery.After is { } after ? FromProto(after) : null, from.EventQuery.HasName ? from.EventQuery.Name : null,

@@ -54,6 +54,9 @@ internal sealed record TransactionStatus(TransactionId Id, CommitProtocol Protoc
 {
     public const int MaxAwaitedLength = 1024;
 
+    /// <summary>The state of a participant whose yes vote is not durable yet, and so has not been sent.</summary>
+    public const string StoringVote = "storing";
+
     /// <summary>The name by which the transaction has enlisted the participant; null from a coordinator.</summary>
     public string? Participant { get; init; }
 

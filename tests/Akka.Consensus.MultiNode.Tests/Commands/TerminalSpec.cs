@@ -131,6 +131,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("state-machines retire", ["state-machines", "retire", Hostile]),
         ("locks", ["locks"]),
         ("locks", ["locks", "--json"]),
+        ("locks", ["locks", "--all", "--prefix", Hostile]),
         ("locks", ["locks", Hostile]),
         ("locks", ["locks", Hostile, "--json"]),
         ("sessions", ["sessions", Hostile]),
@@ -147,7 +148,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("release", ["release", Hostile, "--force", "--by", Hostile]),
         ("release", ["release", Hostile, "--force", "--json", "--by", Hostile]),
         ("decide", ["decide", Hostile]),
-        ("decide", ["decide", Hostile, Hostile]),
+        ("decide", ["decide", Hostile, Hostile, "--json"]), // without it, a pipe gets the exact value: see StoredValuesSpec
         ("decide", ["decide", Hostile, "--json"]),
         ("transactions", ["transactions", Hostile]),
         ("transactions", ["transactions"]),

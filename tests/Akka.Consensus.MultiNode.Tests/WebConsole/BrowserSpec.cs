@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Consensus.MultiNode.Tests.Tls;
 using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 using Xunit;
@@ -109,7 +112,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         await page.GotoAsync(shop.UrlOf("/cluster"));
         var buttons = page.GetByRole(AriaRole.Link, new() { Name = "Leave" });
         await page.GetByText("up", new() { Exact = true }).Nth(2).WaitForAsync();
-        await page.GetByLabel("Singletons").GetByText("Coordinator").WaitForAsync();
+        await page.GetByLabel("Singletons").GetByText("Coordinator").First.WaitForAsync();
         Assert.Equal(1, await page.GetByText("oldest").CountAsync());
 
         await buttons.Last.ClickAsync();
@@ -118,7 +121,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         await page.GotoAsync(shop.UrlOf("/cluster"));
         await buttons.Nth(2).WaitForAsync(new() { State = WaitForSelectorState.Detached });
         await buttons.Last.ClickAsync();
-        await page.GetByText("only 1 of 3 voters").WaitForAsync();
+        await page.GetByText("only 1 of 3 voters").Filter(new() { HasText = "run: akka-consensus cluster leave" }).WaitForAsync();
         Assert.Empty(shop.Faults);
     }
 
@@ -145,25 +148,101 @@ public sealed class BrowserSpec(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_double_click_should_be_done_once_and_selected_text_should_not_hide_an_outage()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var held = await shop.Locks.Get("orders").AcquireAsync();
+        var page = await shop.SignInAsync("operator");
+        await page.GotoAsync(shop.UrlOf($"/take-away?name=orders&token={held.Token}"));
+        await page.GetByLabel("Operator secret").FillAsync(ShopInBrowser.Secret);
+
+        Assert.True(await page.GetByRole(AriaRole.Button).EvaluateAsync<bool>("button => (button.click(), button.disabled)"));
+
+        await page.GetByText("was force-released").WaitForAsync();
+        await page.ReloadAsync();
+        await page.GetByText("was force-released").WaitForAsync();
+
+        await page.GotoAsync(shop.UrlOf("/"));
+        await page.GetByText("served by 3 of 3 voters").WaitForAsync();
+        await page.GetByLabel("Members").Locator("b").First.SelectTextAsync();
+        await page.GetByText("paused while text is selected").WaitForAsync();
+        await Task.WhenAll(shop.Replicas[1].KillAsync(), shop.Replicas[2].KillAsync());
+
+        await page.GetByText("No quorum has confirmed this").WaitForAsync();
+        Assert.Equal(0, await page.Locator(".notice.good").CountAsync());
+        Assert.Empty(shop.Faults);
+    }
+
+    [Fact]
     [Trait("Tier", "long")]
-    public async Task The_first_page_should_open_behind_a_proxy_that_renames_its_folder()
+    public async Task A_phone_should_show_each_column_and_an_update_should_not_interrupt_scrolling()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        foreach (var name in (string[])[new('語', 60), "a b", "a  b"])
+        {
+            await shop.Locks.Get(name, new LockOptions { Label = name }).AcquireAsync();
+            _ = shop.Locks.Get(name, new LockOptions { Label = name }).AcquireAsync();
+        }
+
+        var page = await shop.SignInAsync("operator");
+        await page.SetViewportSizeAsync(360, 740);
+        foreach (var route in (string[])["/", "/sessions", "/cluster", "/lock?name=a b", "/locks"])
+        {
+            await page.GotoAsync(shop.UrlOf(route));
+            await page.Locator("td").First.WaitForAsync();
+            Assert.Empty(await page.EvaluateAsync<string[]>(
+                "[...document.querySelectorAll('td')].filter(c => c.getBoundingClientRect().right > innerWidth).map(c => c.textContent)"));
+        }
+
+        Assert.Equal(["a  b", "a b"], (await page.Locator("a.name").AllInnerTextsAsync()).Take(2));
+        await page.GotoAsync(shop.UrlOf("/graph"));
+        await page.GetByText("3 of 3 locks").WaitForAsync();
+        Assert.Empty(await page.EvaluateAsync<string[]>("""
+            [...document.querySelectorAll('.graph text')].filter(text => text.getBoundingClientRect().right
+              > text.parentNode.querySelector('rect').getBoundingClientRect().right).map(text => text.textContent)
+            """));
+
+        // The browser ends a swipe when its element is replaced.
+        var (region, source) = (await page.Locator(".scroll").ElementHandleAsync(), await page.Locator(".source").TextContentAsync());
+        await page.WaitForFunctionAsync("before => document.querySelector('.source').textContent !== before", source);
+        Assert.True(await region.EvaluateAsync<bool>("region => region.isConnected"));
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task The_console_should_update_and_act_behind_a_proxy_with_TLS_that_renames_its_folder()
     {
         await using var shop = new ShopInBrowser(output);
         await shop.StartAsync();
         var (config, port) = (Path.GetTempFileName(), FreePorts.Take(1));
+        using var certificate = TestAuthority.SelfSigned("127.0.0.1");
+        using var key = (AsymmetricAlgorithm?)certificate.GetECDsaPrivateKey() ?? certificate.GetRSAPrivateKey()!;
+        await File.WriteAllLinesAsync($"{config}.pem", [certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()]);
         await File.WriteAllTextAsync(config, $$"""
             daemon off; master_process off; pid {{config}}.pid; error_log stderr; events {}
-            http { access_log off; server { listen 127.0.0.1:{{port}}; location /ops { proxy_pass {{shop.UrlOf("")}}; } } }
+            http {
+              access_log off; ssl_certificate {{config}}.pem; ssl_certificate_key {{config}}.pem;
+              server { listen 127.0.0.1:{{port}} ssl; location /ops { proxy_pass {{shop.UrlOf("")}}; } }
+            }
             """);
         await using var nginx = LoggedProcess.Start("nginx", "-c", config);
         await UntilAsync(() => File.Exists($"{config}.pid"), nginx.ToString);
-        Array.ForEach([config, $"{config}.pid"], File.Delete);
-        var page = await shop.SignInAsync("viewer");
+        Array.ForEach([config, $"{config}.pid", $"{config}.pem"], File.Delete);
+        var (page, folder) = (await shop.SignInAsync("operator"), $"https://127.0.0.1:{port}/ops");
 
-        await page.GotoAsync($"http://127.0.0.1:{port}/ops?a=b", new() { WaitUntil = WaitUntilState.Commit });
+        await page.GotoAsync($"{folder}?a=b", new() { WaitUntil = WaitUntilState.Commit });
 
-        await page.GetByText("Root blockers").WaitForAsync();
-        Assert.Equal($"http://127.0.0.1:{port}/ops/?a=b", page.Url);
+        await page.GetByText("No requests are waiting for a lock.").WaitForAsync();
+        Assert.Equal($"{folder}/?a=b", page.Url);
+        await shop.Locks.Get("orders").AcquireAsync();
+        var next = shop.Locks.Get("orders").AcquireAsync();
+        await page.GetByText("Force-release").ClickAsync();
+        await ConfirmAsync(page, ShopInBrowser.Secret, "was force-released");
+        await next.WaitAsync(Patience);
+        Assert.StartsWith($"{folder}/done?", page.Url, StringComparison.Ordinal);
+        Assert.All(shop.Faults, request => Assert.StartsWith(folder, request, StringComparison.Ordinal));
     }
 
     private static async Task ConfirmAsync(IPage page, string secret, string outcome)

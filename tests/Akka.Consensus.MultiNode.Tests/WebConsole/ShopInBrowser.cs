@@ -43,7 +43,11 @@ internal sealed class ShopInBrowser(ITestOutputHelper output) : IAsyncDisposable
     /// <summary>A browser of a member of the staff.</summary>
     public async Task<IPage> SignInAsync(string user)
     {
-        var page = await _browser!.NewPageAsync(new() { HttpCredentials = new() { Username = user, Password = user } });
+        var page = await _browser!.NewPageAsync(new()
+        {
+            HttpCredentials = new() { Username = user, Password = user },
+            IgnoreHTTPSErrors = true, // of the test's own proxy
+        });
         page.SetDefaultTimeout((float)Patience.TotalMilliseconds);
         page.PageError += (_, error) => Faults.Add(error);
         page.Dialog += (_, dialog) => Faults.Add(dialog.Message);

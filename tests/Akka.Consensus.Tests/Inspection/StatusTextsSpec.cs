@@ -34,6 +34,20 @@ public sealed class StatusTextsSpec : ClusteredHosts
         Assert.Contains("replica", Diagnosis.Of(status, hasQuorum, contention: null).Problems.Single(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(2, "No leader responds, although 2 of the 3 voters are reachable.", false)]
+    [InlineData(1, "The group has no quorum.", true)]
+    public void Only_the_loss_of_a_majority_should_point_to_a_recovery(int reachable, string health, bool advisesRecovery)
+    {
+        var status = new GroupStatus("default", null, null, "0",
+            [.. Enumerable.Range(0, 3).Select(i => new MemberStatus($"{i}", null, i < reachable, true, "follower"))]);
+
+        var summary = Diagnosis.Of(status, hasQuorum: false, contention: null);
+
+        Assert.StartsWith(health, summary.Health, StringComparison.Ordinal);
+        Assert.Equal(advisesRecovery, summary.Problems.Single().Contains("recover", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_member_that_is_up_again_should_not_be_reported_as_downed()
     {

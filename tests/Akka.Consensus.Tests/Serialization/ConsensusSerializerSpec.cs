@@ -90,6 +90,23 @@ public sealed class ConsensusSerializerSpec : IDisposable
             [new SeenIncident(IncidentKind.Loss, TimeSpan.FromSeconds(8), "a", "c", "an operator", 9)]),
         new EventQueryAnswer(1, default, default, [], IsComplete: true) { Ages = [null, TimeSpan.Zero] },
         new SessionQueryAnswer(1, [new ListedSession(new SessionView(Session, Client, TimeSpan.FromSeconds(2)), 3, "node-1")], true),
+        new SessionQuery(Client, 4, Session, IsLinearizable: true) { WantsExamples = true },
+        new SessionQueryAnswer(1,
+        [
+            new ListedSession(new SessionView(Session, Client, TimeSpan.FromSeconds(2)), 3)
+            {
+                Examples = [new ListedRequest("a", "the export", IsHeld: true), new ListedRequest("b", null, IsHeld: false)],
+            },
+        ], IsComplete: true),
+        new LockQuery(Client, 1, null, "x", IsLinearizable: true) { WantsUnheld = true },
+        new LockQueryAnswer(1, [], IsComplete: true) { Unheld = [new UnheldLock("a", 2, IsDelayed: true)] },
+        new ContentionAnswer(1,
+        [
+            new Contended("a", 1, 2, TimeSpan.FromSeconds(3), Labelled with { MinimumAge = TimeSpan.Zero, Delay = new(5) }, [])
+            {
+                IsWaitedPartial = true,
+            },
+        ], 1),
         new Prepare(Ballot),
         new Promise(Ballot, Ballot.Zero, new LogIndex(4), LogIndex.Zero, new Fingerprint(5), Mark),
         new Accept(Ballot, new LogIndex(1), new Fingerprint(6), Commands, new LogIndex(1), new LogIndex(2), new LogIndex(3), 9),

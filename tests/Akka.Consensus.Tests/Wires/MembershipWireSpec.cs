@@ -58,6 +58,8 @@ public sealed class MembershipWireSpec
             Health = new HealthReport(Index, IsHalted: false, []) { Zone = "ö" },
         },
         new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, [new VoterStatus(B, true, null, true) { Zone = "ö" }]),
+        new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, [new VoterStatus(B, true, null, true) { IsDrained = true }]),
+        new MembersAnswer(1, Membership, A, Index, [new MemberProgress(A, IsHeard: true, Index) { IsDrained = true }]),
         new MembershipNotice(3, null) { IsRetired = true },
         new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, []) { ForeignMembers = ["x at akka.tcp://a@b:1"] },
         new MemberReport(-1, Index, IsMember: true) { Version = Versions.Fourth, Release = "0.4.0.7" },

@@ -391,7 +391,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             case ParticipantTimers.Due:
                 _host.Driver.Tick(Clock.Now);
                 Traces.Tick();
-                Wiring.Active.Update(Wiring.Name, Role);
+                Wiring.Active.Update(Wiring.Name, Role, _host.Driver.Unwritten);
                 return true;
             default:
                 return Sender is not Nobody && !Self.Equals(Sender) && Snapshots.Handle(message);

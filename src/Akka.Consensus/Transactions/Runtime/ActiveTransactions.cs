@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
@@ -29,11 +30,23 @@ internal sealed class ActiveTransactions : IExtension
     /// <summary>
     /// Replaces the entries of a participant. The cost grows with the number of transactions, so do not call this for each message.
     /// </summary>
-    public void Update(string name, ParticipantRole role) =>
-        Update(name, [.. role.Branches.Where(b => b.State != BranchState.Done)
-        .OrderBy(b => b.Since).Take(MaxItems)
-        .Select(b => new Entry(b.Transaction.Id, b.Transaction.Protocol, NameOf(b.State), b.Since,
-            Shorten(b.IsInDoubt ? b.Awaited : "the application"), Participant: b.Name, Wait: role.FindWait(b)))]);
+    /// <param name="name">The participant.</param>
+    /// <param name="role">Its state, which is ahead of its journal.</param>
+    /// <param name="unwritten">The events that the journal has not confirmed. Nobody has received a vote that is among them.</param>
+    public void Update(string name, ParticipantRole role, IEnumerable<IEvent> unwritten)
+    {
+        var storing = unwritten.OfType<Prepared>().Select(vote => vote.Transaction.Id).ToHashSet();
+        Update(name, [.. role.Branches.Where(b => b.State != BranchState.Done).OrderBy(b => b.Since).Take(MaxItems).Select(EntryOf)]);
+
+        Entry EntryOf(Branch branch)
+        {
+            var (state, awaited) = !branch.IsInDoubt ? (NameOf(branch.State), "the application")
+                : storing.Contains(branch.Transaction.Id) ? (TransactionStatus.StoringVote, "its journal")
+                : (NameOf(branch.State), Shorten(branch.Awaited));
+            return new Entry(branch.Transaction.Id, branch.Transaction.Protocol, state, branch.Since, awaited, Participant: branch.Name,
+                Wait: role.FindWait(branch));
+        }
+    }
 
     /// <summary>
     /// Replaces the entries of a node's coordinators. The cost grows with the number of transactions, so do not call this for each message.
