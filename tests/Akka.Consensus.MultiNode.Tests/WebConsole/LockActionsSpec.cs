@@ -1,46 +1,28 @@
 using System.Net;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Inspection;
-using Akka.Consensus.TestKit;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.WebConsole;
 
 /// <summary>What the console promises before an action on a lock or a session, and reports after it.</summary>
-public sealed class LockActionsSpec : IAsyncLifetime
+public sealed class LockActionsSpec : OneVoterConsole
 {
-    private ConsensusTestCluster _cluster = null!;
-    private ConsoleSite _site = null!;
-
-    private IReplicatedLocks Locks => _cluster[_cluster.Roles[0]].Locks;
-
-    public async Task InitializeAsync()
-    {
-        _cluster = await ConsensusTestCluster.StartAsync(new TestClusterOptions { Voters = 1 });
-        _site = await ConsoleSite.StartAsync(_cluster[_cluster.Roles[0]]);
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _site.DisposeAsync();
-        await _cluster.DisposeAsync();
-    }
-
     [Fact]
     public async Task A_form_that_is_sent_again_should_act_once_and_report_that_it_is_done()
     {
         var held = await Locks.Get("orders", new LockOptions { Delay = TimeSpan.FromHours(1) }).AcquireAsync(Patience);
-        var send = await _site.OpenFormAsync($"take-away?name=orders&token={held.Token}");
+        var send = await Site.OpenFormAsync($"take-away?name=orders&token={held.Token}");
 
         Shown[] results = [.. await Task.WhenAll(send(), send())];
-        results = [.. results, await _site.GetAsync(results[0].Address.AbsoluteUri)];
+        results = [.. results, await Site.GetAsync(results[0].Address.AbsoluteUri)];
 
         Assert.All(results, result => Assert.Contains("'orders' was force-released", result.Text, StringComparison.Ordinal));
 
         // A second force-release with the same token would have ended the delay.
         Assert.Single((await Locks.DescribeAsync("orders")).KeptBack);
-        Assert.Equal(HttpStatusCode.NotFound, (await _site.GetAsync("done?result=All+is+well")).Status);
-        Assert.Equal(HttpStatusCode.NotFound, (await _site.GetAsync("done")).Status);
+        Assert.Equal(HttpStatusCode.NotFound, (await Site.GetAsync("done?result=All+is+well")).Status);
+        Assert.Equal(HttpStatusCode.NotFound, (await Site.GetAsync("done")).Status);
     }
 
     [Fact]
@@ -49,17 +31,17 @@ public sealed class LockActionsSpec : IAsyncLifetime
         var held = await Locks.Get("orders", new LockOptions { Delay = TimeSpan.FromHours(1) }).AcquireAsync(Patience);
         var next = await WaitAsync("orders", "the next");
         var (release, end) = ($"take-away?name=orders&token={held.Token}", $"end-delay?name=orders&token={held.Token}");
-        Assert.Equal(HttpStatusCode.Conflict, (await _site.GetAsync(end)).Status);
-        await _site.UntilShownAsync(release, "keeps the lock from others for 1h0m", "keeps waiting while a lock delay is in effect");
+        Assert.Equal(HttpStatusCode.Conflict, (await Site.GetAsync(end)).Status);
+        await Site.UntilShownAsync(release, "keeps the lock from others for 1h0m", "keeps waiting while a lock delay is in effect");
 
-        await _site.ConfirmAsync(release);
+        await Site.ConfirmAsync(release);
 
-        await _site.UntilShownAsync("locks?prefix=ord", """href="lock?name=orders">""", "a lock delay");
+        await Site.UntilShownAsync("locks?prefix=ord", """href="lock?name=orders">""", "a lock delay");
         Assert.Contains("Not held, with 1 waiting, because of a lock delay: orders", await new ConsensusCommands(Locks).RunAsync("locks"));
-        await _site.UntilShownAsync("lock?name=orders", end);
-        Assert.Equal(HttpStatusCode.Conflict, (await _site.GetAsync(release)).Status);
+        await Site.UntilShownAsync("lock?name=orders", end);
+        Assert.Equal(HttpStatusCode.Conflict, (await Site.GetAsync(release)).Status);
         Assert.False(next.IsCompleted);
-        Assert.Contains("has ended", (await _site.ConfirmAsync(end)).Text, StringComparison.Ordinal);
+        Assert.Contains("has ended", (await Site.ConfirmAsync(end)).Text, StringComparison.Ordinal);
         Assert.True((await next.WaitAsync(Patience)).Token > held.Token);
     }
 
@@ -71,11 +53,11 @@ public sealed class LockActionsSpec : IAsyncLifetime
         _ = await WaitAsync("orders", "writer");
         var release = $"take-away?name=orders&token={first.Token}";
 
-        var page = await _site.GetAsync(release);
+        var page = await Site.GetAsync(release);
 
         Assert.Matches("still held by 1 other holder: second on .* writer on .* keeps waiting", page.Text);
         await second.ReleaseAsync();
-        await _site.UntilShownAsync(release, "is the first of 1 waiter, and is next.");
+        await Site.UntilShownAsync(release, "is the first of 1 waiter, and is next.");
     }
 
     [Fact]
@@ -85,14 +67,14 @@ public sealed class LockActionsSpec : IAsyncLifetime
         var held = await Locks.Get("orders", new LockOptions { Label = "the export" }).AcquireAsync(Patience);
         var holder = Assert.Single(await Locks.ListAsync("orders"));
         var end = $"end-session?session={holder.Session}&client={Uri.EscapeDataString(holder.Holder)}";
-        await _site.UntilShownAsync("sessions", Holds);
-        await _site.UntilShownAsync(end, Holds);
+        await Site.UntilShownAsync("sessions", Holds);
+        await Site.UntilShownAsync(end, Holds);
         Assert.Contains(await new ConsensusCommands(Locks).RunAsync("sessions"), line => line.Contains(Holds, StringComparison.Ordinal));
 
-        await _site.ConfirmAsync(end);
+        await Site.ConfirmAsync(end);
 
         await UntilAsync(() => held.Lost.IsCancellationRequested);
-        await _site.UntilShownAsync("", "force-released by somebody in the console");
+        await Site.UntilShownAsync("", "force-released by somebody in the console");
     }
 
     /// <summary>Queues a request, and returns its task.</summary>

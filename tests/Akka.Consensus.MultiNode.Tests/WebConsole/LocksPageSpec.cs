@@ -1,31 +1,13 @@
 using System.Text.RegularExpressions;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Names;
-using Akka.Consensus.TestKit;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.WebConsole;
 
 /// <summary>Which locks the console lists, and how it shows their names.</summary>
-public sealed partial class LocksPageSpec : IAsyncLifetime
+public sealed partial class LocksPageSpec : OneVoterConsole
 {
-    private ConsensusTestCluster _cluster = null!;
-    private ConsoleSite _site = null!;
-
-    private IReplicatedLocks Locks => _cluster[_cluster.Roles[0]].Locks;
-
-    public async Task InitializeAsync()
-    {
-        _cluster = await ConsensusTestCluster.StartAsync(new TestClusterOptions { Voters = 1 });
-        _site = await ConsoleSite.StartAsync(_cluster[_cluster.Roles[0]]);
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _site.DisposeAsync();
-        await _cluster.DisposeAsync();
-    }
-
     [Theory]
     [InlineData(1)]
     [InlineData(150)]
@@ -62,7 +44,7 @@ public sealed partial class LocksPageSpec : IAsyncLifetime
     {
         await Locks.Get(name).AcquireAsync(Patience);
 
-        var page = await _site.GetAsync($"locks?prefix={Uri.EscapeDataString(name)}");
+        var page = await Site.GetAsync($"locks?prefix={Uri.EscapeDataString(name)}");
 
         Assert.Contains($">{shown}</a>", page.Text, StringComparison.Ordinal);
         Assert.Contains($"value=\"{name}\"", page.Text, StringComparison.Ordinal);
@@ -76,7 +58,7 @@ public sealed partial class LocksPageSpec : IAsyncLifetime
         for (var i = 0; i < 200; i++)
             _ = Locks.Get("busy").AcquireAsync();
 
-        var page = await _site.UntilShownAsync("lock?name=busy", "Queue (200)");
+        var page = await Site.UntilShownAsync("lock?name=busy", "Queue (200)");
 
         var rows = page.Text.Split("data-column=\"Place\"").Length - 1;
         Assert.Contains($"Only the first {rows} of 200 are shown.", page.Text, StringComparison.Ordinal);
@@ -92,7 +74,7 @@ public sealed partial class LocksPageSpec : IAsyncLifetime
             _ = Locks.Get(name).AcquireAsync();
         }
 
-        var page = await _site.UntilShownAsync("graph", "4 of 4 locks");
+        var page = await Site.UntilShownAsync("graph", "4 of 4 locks");
 
         Assert.Equal(4, GraphName().Matches(page.Text).Select(match => match.Groups[1].Value).Distinct().Count());
     }
@@ -105,7 +87,7 @@ public sealed partial class LocksPageSpec : IAsyncLifetime
         var pages = new List<string[]>();
         for (var after = ""; after is not null;)
         {
-            var page = await _site.JsonAsync($"locks?prefix={prefix}&after={Uri.EscapeDataString(after)}&");
+            var page = await Site.JsonAsync($"locks?prefix={prefix}&after={Uri.EscapeDataString(after)}&");
             pages.Add([.. page["items"]!.AsArray().Select(item => (string)item!["name"]!)]);
             after = (string?)page["next"];
         }
