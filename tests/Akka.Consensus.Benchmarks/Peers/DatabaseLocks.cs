@@ -38,9 +38,15 @@ internal sealed class DatabaseLocks(string store) : Applications(Kind, store)
         // Each run has a group of its own, because the database keeps those of the earlier runs.
         var options = new ConsensusOptions { Group = Path.GetFileName(Path.GetDirectoryName(place.Folder)), DataDirectory = place.Folder };
         if (store == Seats)
-            options.InDatabase = true;
+        {
+            (options.InDatabase, options.AllowPlaintext) = (true, true);
+        }
         else
+        {
             (options.Name, options.Peers) = ($"shop-{place.Index}", [.. Indexes.Select(i => $"{Host}:{place.FirstPort + i}")]);
+            options.BootstrapNodes = [.. Indexes.Select(i => $"shop-{i}")];
+        }
+
         var builder = CreateBuilder();
         builder.Services.AddReplicatedLocks().AddAkka("shop", akka => akka
             .WithRemoting(Host, place.FirstPort + place.Index)
