@@ -12,10 +12,10 @@ namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>
 /// What released versions have stored opens. The files in testdata/released were written by those versions, and are never written again:
-/// format 1 by a0398e3, which had no backups, format 2 by 94e72c09, format 3 by 336d371e, and format 4 by 90af721f. Each folder is that of
-/// a sole voter that was killed. It has a snapshot with the lock "early", a trimmed log with the lock "late", and a register. That of
-/// format 1 has also coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/". From format 3 on, the
-/// voter has a name. Format 5 has no folder: see <see cref="ReleasedSeatsSpec"/>.
+/// format 1 by a0398e3, which had no backups, format 2 by 94e72c09, format 3 by 336d371e, format 4 by 90af721f, and format 6 by 2.0.0.
+/// Each folder is that of a sole voter that did not shut down. It has a snapshot with the lock "early", a trimmed log with the lock "late",
+/// and a register. That of format 1 has also coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/".
+/// From format 3 on, the voter has a name. Format 5 has no folder: see <see cref="ReleasedSeatsSpec"/>.
 /// </summary>
 [StartsEarly]
 public sealed class ReleasedDataSpec : TestBed
@@ -32,6 +32,7 @@ public sealed class ReleasedDataSpec : TestBed
     [InlineData(2, 2, 30)]
     [InlineData(3, 3, 95)]
     [InlineData(4, 3, 100)]
+    [InlineData(6, 283_084_727_150_661, 283_084_727_150_732)]
     public async Task A_voter_should_go_on_from_the_folder_of_a_released_format(int format, long firstToken, long lastToken)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, $"format-{format}.zip"), Folder);
@@ -89,6 +90,7 @@ public sealed class ReleasedDataSpec : TestBed
     [InlineData(3, 95)]
     [InlineData(4, 100)]
     [InlineData(5, ReleasedSeatsSpec.LateToken)]
+    [InlineData(6, 283_084_727_150_732)]
     public async Task A_released_backup_should_be_restored_and_so_should_a_backup_of_the_result(int format, long token)
     {
         var backup = BackupFile.Read(Path.Combine(Released, $"format-{format}.backup"));
@@ -118,7 +120,7 @@ public sealed class ReleasedDataSpec : TestBed
     {
         var named = ConfigurationFactory.ParseString($"akka.consensus {{ name = pod-0, data-dir = {Quoted(Folder)} }}");
         var id = Consensus.Identify(named).GetString("akka.consensus.node-id");
-        Assert.Equal(format == 3 ? "pod-0~cdf2cdac" : "pod-0~faea47fe", id);
+        Assert.Equal(format switch { 3 => "pod-0~cdf2cdac", 4 => "pod-0~faea47fe", _ => "pod-0~a5dc3e01" }, id);
         return new SoleVoter(Folder, $"name = pod-0, voters = 1, members = []\n{Settings}", id);
     }
 
