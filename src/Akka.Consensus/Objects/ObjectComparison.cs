@@ -84,7 +84,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 
     /// <summary>Whether its own Equals compares its content.</summary>
     public static bool IsScalar(object value) => value.GetType().IsPrimitive
-        || value is string or Enum or decimal or DateTime or Uri or ISurrogated or Type or Google.Protobuf.IMessage;
+        || value is string or Enum or decimal or DateTime or TimeOnly or Uri or ISurrogated or Type or Google.Protobuf.IMessage;
 
     private static bool IsMemory(Type type) => ObjectShape.Is(type, typeof(Memory<>)) || ObjectShape.Is(type, typeof(ReadOnlyMemory<>));
 

@@ -49,6 +49,12 @@ internal static class ReadBack
         return reset is null ? DescribeLost(lost) : DescribeDifference(reset);
     }
 
+    /// <summary>Names a time that has lost its seconds, as Newtonsoft.Json 13.0.1 writes it; null if there is none.</summary>
+    public static string? FindCutTime(object value, object? copy) =>
+        FindMismatches(value, copy, Scope.Value).FirstOrDefault(mismatch => mismatch.Part is TimeOnly) is { } cut
+            ? $"The TimeOnly in {cut.Member} loses its seconds. Use a TimeSpan, or reference the latest Newtonsoft.Json."
+            : null;
+
     /// <summary>The whole message for a problem of a type; null for none.</summary>
     [return: NotNullIfNotNull(nameof(problem))]
     public static string? Describe(Type type, string? problem) =>
@@ -90,8 +96,17 @@ internal static class ReadBack
             + "the subclass with the serializer, as with [JsonDerivedType] and a discriminator.",
         { Field: null, Part: ValueType part, Copy: { } copy } when part.GetType() != copy.GetType() =>
             $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Make it a property of a record.",
+        { Part: { } part, Copy: { } copy } when IsOtherKind(part, copy) =>
+            $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Declare its exact type.",
         _ => null,
     };
+
+    // In a member that is declared as object, Akka's JSON turns a Guid into a string, an enum into a number, and some strings into times.
+    private static bool IsOtherKind(object part, object copy) => part.GetType() != copy.GetType()
+        && part is string or Version or (ValueType and not (IEnumerable or JsonElement)) && !(IsNumber(part) && IsNumber(copy));
+
+    private static bool IsNumber(object value) =>
+        value is not Enum && Type.GetTypeCode(value.GetType()) is >= TypeCode.SByte and <= TypeCode.Decimal;
 
     // Serializers choose their own classes for collections, numbers and actor references.
     private static bool HasMeaningfulClass(object part) =>

@@ -30,6 +30,35 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
     }
 
     [Fact]
+    public void A_value_that_is_read_back_as_another_kind_should_be_refused()
+    {
+        object[] values = [Guid.NewGuid(), DayOfWeek.Friday, TimeSpan.FromHours(1), DateTimeOffset.UnixEpoch, "2020-01-01T10:00:00+02:00"];
+
+        Assert.All(values, value =>
+        {
+            Inspect(new Note(value), out var loss);
+            Assert.Contains($"The {value.GetType().Name} in Note.Value is read back as", loss, StringComparison.Ordinal);
+        });
+    }
+
+    [Fact]
+    public void A_number_should_be_accepted_in_a_wider_type()
+    {
+        Inspect(new Note((short)3), out var loss);
+
+        Assert.Null(loss);
+    }
+
+    [Fact]
+    public void The_default_serializer_should_not_drop_the_seconds_of_a_time()
+    {
+        var (exact, cut) = (new Alarm(new TimeOnly(10, 11, 12)), new Alarm(new TimeOnly(10, 11)));
+
+        Assert.Contains("Alarm.At loses its seconds", Checks.FindLoss(exact, cut), StringComparison.Ordinal);
+        Assert.Null(Checks.FindLoss(cut, cut with { }));
+    }
+
+    [Fact]
     public void A_struct_that_cannot_be_compared_with_its_default_should_be_accepted()
     {
         var order = new Order([new Sku("tea")]);
@@ -73,6 +102,10 @@ public sealed class OperationChecksSpec(TransactionNode node) : IClassFixture<Tr
     }
 
     private sealed record Tagging(HashSet<string> Tags);
+
+    private sealed record Note(object Value);
+
+    private sealed record Alarm(TimeOnly At);
 
     private sealed record Undo(Stack<int> Steps);
 

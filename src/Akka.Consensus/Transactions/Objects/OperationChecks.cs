@@ -4,6 +4,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Objects;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions.Runtime;
+using Akka.Serialization;
 using static Akka.Consensus.Objects.ApplicationCode;
 
 namespace Akka.Consensus.Transactions;
@@ -32,13 +33,23 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     public string? FindLoss(object value, object? readBack, Func<object, object?>? again = null)
     {
         again ??= read => Operations.Read(system, Operations.Write(system, read));
-        var loss = (system.Serialization.FindSerializerFor(value) as IStrictSerializer)?.FindLoss(value)
-            ?? ReadBack.Describe(value.GetType(), TryGet(() => ReadBack.FindLoss(value, readBack, again)));
+        var (serializer, isRounded) = (system.Serialization.FindSerializerFor(value), false);
+        var loss = (serializer as IStrictSerializer)?.FindLoss(value) ?? ReadBack.Describe(value.GetType(), TryGet(FindDifference));
         if (loss is null || (readBack is not null && IsConverted(ManifestOf(value), readBack)))
             return null;
         if (!_refuses && _warned.TryAdd(value.GetType(), true))
             system.ConsensusLog().Warning("{0}", loss);
         return _refuses ? loss : null;
+
+        // The application's serializer may round on purpose, but nobody has chosen what Akka's default does to a time.
+        string? FindDifference() => ReadBack.FindLoss(value, readBack, Rounded)
+            ?? (isRounded && serializer is NewtonSoftJsonSerializer ? ReadBack.FindCutTime(value, readBack) : null);
+
+        object? Rounded(object read)
+        {
+            isRounded = true;
+            return again(read);
+        }
     }
 
     /// <returns>A description if this release has read only a part of what the sender has written; otherwise null.</returns>
