@@ -27,6 +27,16 @@ internal static partial class DataDirectoryPath
         select $"akka.consensus.{key} contains {Variable().Match(path)}, which was not expanded. The files are in "
             + $"{Path.GetFullPath(path)}, which may be outside the intended volume. Stop the process, move them, and set the full path.";
 
+    /// <summary>Keeps a node from creating its journal under a variable's name, which is probably outside the intended volume.</summary>
+    public static void RefuseNewWithVariable(string folder)
+    {
+        if (Variable().Match(folder) is { Success: true } variable && !Directory.Exists(folder))
+        {
+            throw new ConsensusConfigurationException($"akka.consensus.data-dir (DataDirectory) contains {variable}, which was not "
+                + $"expanded. Set the full path. If you do mean '{Path.GetFullPath(folder)}', create that folder first.");
+        }
+    }
+
     internal static string Expand(string path, string workingDirectory, string home)
     {
         if (path is not ['~', ..] || (path.Length > 1 && path[1] != '/' && path[1] != Path.DirectorySeparatorChar))

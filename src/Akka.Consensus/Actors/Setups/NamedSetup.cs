@@ -16,6 +16,7 @@ internal sealed class NamedSetup(Config config) : NodeSetup(config)
     public override Config Identify(ActorSystemSetup setup)
     {
         RequireDataDirectory();
+        DataDirectoryPath.RefuseNewWithVariable(DataDirectoryPath.In(Config.GetConfig("akka.consensus")));
         return NodeRoles.Of(Config, joins: true);
     }
 
