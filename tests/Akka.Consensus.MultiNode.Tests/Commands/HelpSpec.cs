@@ -51,6 +51,6 @@ public sealed partial class HelpSpec
     private static IEnumerable<string> PathsOf(Command command, string path) =>
         command.Subcommands.Where(c => !c.Hidden).SelectMany(c => PathsOf(c, $"{path} {c.Name}".TrimStart())).Prepend(path);
 
-    [GeneratedRegex(@"(?:^\s*| && )akka-consensus (?<arguments>(?:(?!  |\|| > | && ).)+)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"(?:^\s*| && )akka-consensus (?<arguments>(?:(?!  |\|| [<>] | && ).)+)", RegexOptions.Multiline)]
     private static partial Regex Example();
 }
