@@ -16,7 +16,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;
 
-/// <summary>The events and snapshots of the participants of release 1.0.</summary>
+/// <summary>The events and snapshots of the participants of releases 1.0 and 2.0.</summary>
 /// <remarks>
 /// f066defc wrote format-4-1.0-participants.zip, which is never written again. A sole voter ran this spec's region, and was killed. Each
 /// request has the id "pay-AMOUNT", and deposits into both "ada" and "bob". Their results, and the value of a refusal, are the balance.
@@ -29,19 +29,24 @@ namespace Akka.Consensus.Tests.Wires;
 /// </code>
 /// The persistence id "locks" is that of a <c>LocksParticipant</c>. It has committed one transaction, and is in doubt about a second,
 /// which the voter has stored too, and for which "cy" has not voted.
+/// <para>6ef48100 wrote format-6-participants.zip, which is never written again, in the same way, but without "locks". Before the last
+/// request, it ran twelve deposits of 0 at the same time, with the ids "burst-0" to "burst-11", so that votes could be stacked.</para>
 /// </remarks>
 public sealed class ReleasedParticipantsSpec : TestBed
 {
-    public ReleasedParticipantsSpec() => ZipFile.ExtractToDirectory(
-        Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released", "format-4-1.0-participants.zip"), Folder);
+    private const string OfFirstRelease = "format-4-1.0-participants.zip";
 
     public interface IData;
 
     private string Database => $"Data Source={Folder}/application.db;Pooling=false";
 
-    [Fact]
-    public async Task The_entities_should_recover_complete_their_transaction_and_recognize_each_request()
+    [Theory]
+    [InlineData(OfFirstRelease, 0)]
+    [InlineData("format-6-participants.zip", 12)]
+    public async Task The_entities_should_recover_complete_their_transaction_and_recognize_each_request(string archive, int burst)
     {
+        Extract(archive);
+
         // The second start reads what this version has written behind the old rows.
         for (var start = 0; start < 2; start++)
         {
@@ -60,15 +65,18 @@ public sealed class ReleasedParticipantsSpec : TestBed
                 Assert.Equal(("negative", new Balance(balance)), (refusal.Reason, refusal.Value as Balance));
             }
 
+            for (var i = 0; i < burst; i++)
+                Assert.Equal(new Balance(1_111), Assert.IsType<Committed>(await PayAsync(0, $"burst-{i}")).ResultOf<Balance>("ada"));
+
             var read = Assert.IsType<Committed>(await PayAsync(0));
             Assert.Equal((11_111, 10_101), (read.ResultOf<Balance>("ada").Amount, read.ResultOf<Balance>("bob").Amount));
             Assert.Empty(ParticipantProblems.Of(system).Degrading);
             await host.StopAsync();
             await LocalGroup.UntilClosedAsync(system);
 
-            Task<TransactionOutcome> PayAsync(long amount)
+            Task<TransactionOutcome> PayAsync(long amount, string? id = null)
             {
-                var request = AtomicCommit.Get(system).Begin(new TransactionOptions { Id = amount == 0 ? null : $"pay-{amount}" });
+                var request = AtomicCommit.Get(system).Begin(new TransactionOptions { Id = amount == 0 ? id : $"pay-{amount}" });
                 request.EnlistEntity(accounts, "ada", new Deposit(amount));
                 request.EnlistEntity(accounts, "bob", new Deposit(amount));
                 return request.ExecuteAsync(Patience);
@@ -79,6 +87,7 @@ public sealed class ReleasedParticipantsSpec : TestBed
     [Fact]
     public void The_operations_in_the_journal_of_a_locks_participant_should_be_read()
     {
+        Extract(OfFirstRelease);
         using var connection = new SqliteConnection(Database);
         connection.Open();
         using var query = connection.CreateCommand();
@@ -91,6 +100,9 @@ public sealed class ReleasedParticipantsSpec : TestBed
 
         Assert.Equal(["one other", "open"], operations.Cast<HoldLocks>().Select(hold => string.Join(' ', hold.Locks.Select(l => l.Name))));
     }
+
+    private void Extract(string archive) => ZipFile.ExtractToDirectory(
+        Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released", archive), Folder);
 
     private IHost CreateHost() => TestHost.Create(akka => akka.WithRemoting("127.0.0.1", 0).WithClustering()
         .WithSqlPersistence(Database, "SQLite.MS").WithJsonSerializer<IData>(7001)

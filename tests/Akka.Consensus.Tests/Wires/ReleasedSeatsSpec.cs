@@ -14,7 +14,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;
 
-/// <summary>The SQLite databases of an application of releases 0.8 and 0.9, with seats and converted actors.</summary>
+/// <summary>The SQLite databases of an application of releases 0.8, 0.9 and 2.0, with seats and converted actors.</summary>
 /// <remarks>
 /// bbd399d0 wrote format-5.zip and format-5.backup, which are never written again. Three replicas took seats, with a takeover wait of 5 s.
 /// Two were stopped, and the last was killed. The group has the locks, the register and the state machines of
@@ -34,6 +34,7 @@ namespace Akka.Consensus.Tests.Wires;
 /// "emptied"       by the former class: 1 and 10, which it deleted without a snapshot. Then "refill", and a command (10^6)
 /// </code>
 /// The store refused the checkpoint of "emptied", so only <see cref="ParticipantStarted.DiscardedUpTo"/> explains its missing events.
+/// <para>6ef48100 wrote format-6-seats.zip, which is never written again, like that of 0.9, but without the loss and "emptied".</para>
 /// </remarks>
 [Trait("Tier", "gate")]
 public sealed class ReleasedSeatsSpec : TestBed
@@ -41,6 +42,7 @@ public sealed class ReleasedSeatsSpec : TestBed
     public const long LateToken = 1_587_915_771_208;
 
     private const string OfNinthRelease = "format-5-0.9.zip";
+    private const string OfSecondMajorRelease = "format-6-seats.zip";
 
     private static readonly DataLoss RecordedLoss = new(NoticedIn: 21, IntactIn: 20, LossPhase.Over)
     {
@@ -59,6 +61,7 @@ public sealed class ReleasedSeatsSpec : TestBed
     [Theory]
     [InlineData("format-5.zip", "seat-0~9d0f98ef", 1_587_914_703_214, LateToken)]
     [InlineData(OfNinthRelease, "seat-0~940344b3", 1_592_591_008_542, 1_592_591_293_833)]
+    [InlineData(OfSecondMajorRelease, "seat-0~5d6a254d", 1_610_867_702_148, 1_610_868_021_077)]
     public async Task A_replica_should_take_the_voters_seat_and_continue_the_group_and_its_converted_actors(
         string archive, string id, long earlyToken, long lateToken)
     {
@@ -80,6 +83,11 @@ public sealed class ReleasedSeatsSpec : TestBed
                 Assert.Equal(RecordedLoss, replica.Keeper.Read(holder => holder.View.Table.Loss));
                 await AssertRepeatAsync(replica.System, products, "refill", 10_000, ("emptied", 10_000), ("saved", 11_111));
                 await AssertCountsAsync(products, added: start, ("emptied", 1_010_000), ("saved", 1_011_111));
+            }
+            else if (archive == OfSecondMajorRelease)
+            {
+                await AssertRepeatAsync(replica.System, products, "refill", 10_000, ("saved", 11_111));
+                await AssertCountsAsync(products, added: start, ("saved", 1_011_111));
             }
 
             Assert.Empty(ParticipantProblems.Of(replica.System).Degrading);
