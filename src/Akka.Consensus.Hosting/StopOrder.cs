@@ -13,7 +13,10 @@ namespace Akka.Consensus.Hosting;
 /// </summary>
 internal static class StopOrder
 {
-    private static readonly string[] Frameworks = ["Microsoft.", "Akka.Hosting.", "Akka.Consensus.Hosting.", "OpenTelemetry."];
+    private static readonly string[] Frameworks = ["Microsoft.", "Akka.Hosting.", "OpenTelemetry."];
+
+    // Our workers stop in a phase of Akka's shutdown, and our other services hold no lock.
+    private static readonly string[] OwnPackages = ["Akka.Consensus.Hosting", "Akka.Consensus.Replication"];
 
     public static void Register(ActorSystem system)
     {
@@ -47,6 +50,6 @@ internal static class StopOrder
     private static bool IsOfApplication(string name) =>
         !ClusterLocks.IsReserved(name) && !name.StartsWith(LeaseName.Prefix, StringComparison.Ordinal);
 
-    private static bool MayHoldLocks(IHostedService service) =>
-        !Array.Exists(Frameworks, name => $"{service.GetType().Namespace}.".StartsWith(name, StringComparison.Ordinal));
+    private static bool MayHoldLocks(IHostedService service) => !OwnPackages.Contains(service.GetType().Assembly.GetName().Name)
+        && !Array.Exists(Frameworks, name => $"{service.GetType().Namespace}.".StartsWith(name, StringComparison.Ordinal));
 }
