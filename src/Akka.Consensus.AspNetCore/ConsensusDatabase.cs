@@ -12,6 +12,6 @@ public enum ConsensusDatabase
     /// <summary>SQL Server. Reference the package Microsoft.Data.SqlClient.</summary>
     SqlServer,
 
-    /// <summary>A SQLite file, for replicas on one host. The driver is included.</summary>
+    /// <summary>A SQLite file that all replicas open, so they must run on one host. The driver is included.</summary>
     Sqlite,
 }

@@ -1,5 +1,6 @@
 using Akka.Cluster.Hosting;
 using Akka.Consensus.Replication;
+using Akka.Consensus.Seats;
 using Akka.Hosting;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
@@ -22,7 +23,8 @@ public static class ConsensusServiceExtensions
     /// </summary>
     /// <remarks>
     /// The host fails to start if the section is invalid, if <c>Host</c> is missing outside the environment Development, or if the replica
-    /// would listen beyond loopback without TLS and both secrets.
+    /// would listen beyond loopback without TLS and both secrets. Outside Development and Testing, SQLite needs an absolute path and a
+    /// loopback <c>Host</c>.
     /// </remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="database">The kind of database.</param>
@@ -57,7 +59,9 @@ public static class ConsensusServiceExtensions
             var environment = provider.GetRequiredService<IHostEnvironment>();
             if (replica.Development == true)
             {
-                RefuseProduction(environment, Key(nameof(replica.Development)));
+                // The refusal of WithConsensusForDevelopment recommends calls that this application cannot make.
+                var key = Key(nameof(replica.Development));
+                DevelopmentEnvironments.Require(environment.EnvironmentName, key, $"Remove {key} in a deployment.");
                 akka.WithConsensusForDevelopment(own => CopyForDevelopment(options, own));
                 return;
             }
@@ -65,6 +69,14 @@ public static class ConsensusServiceExtensions
             if (options.InDatabase == false)
                 throw new ConsensusConfigurationException($"AddConsensus needs the database. Remove {Key(nameof(options.InDatabase))}.");
             options.InDatabase = true;
+
+            // The host checks this too, but only after it has asked for the TLS and the secrets that SQLite cannot use.
+            if (database == ConsensusDatabase.Sqlite && !HostSetup.Of(akka).Seat.IsBuild)
+            {
+                SharedSqliteFile.RequireAbsolutePath(connectionString, environment.EnvironmentName);
+                SharedSqliteFile.RequireLoopback(replica.Host?.Trim() ?? "", Key(nameof(replica.Host)), environment.EnvironmentName);
+            }
+
             replica.Listen(akka, environment.IsDevelopment(), Key);
             SeatTables.Add(akka, database, connectionString, replica, Key);
             HostSetup.Of(akka).Sections.Add(section.Path);
@@ -72,16 +84,6 @@ public static class ConsensusServiceExtensions
         });
 
         string Key(string option) => ConfigurationPath.Combine(section.Path, option);
-    }
-
-    // The refusal of WithConsensusForDevelopment recommends calls that this application cannot make.
-    private static void RefuseProduction(IHostEnvironment environment, string key)
-    {
-        if (environment.IsProduction())
-        {
-            throw new ConsensusConfigurationException($"Remove {key} in the environment Production, because each replica would grant "
-                + "every lock. For development, set DOTNET_ENVIRONMENT=Development. In a test, call UseEnvironment(\"Testing\").");
-        }
     }
 
     private static void AddCommon(AkkaConfigurationBuilder akka, ReplicaOptions replica)

@@ -11,9 +11,9 @@ public static class DevelopmentExtensions
 
     /// <summary>
     /// Makes this ActorSystem a cluster of one voter, on a free port of 127.0.0.1. Call it instead of <c>WithConsensus</c>. The host
-    /// fails to start in the environment Production. The journal is in a temporary directory that is deleted when the ActorSystem
-    /// terminates. Locks outlast a breakpoint of up to an hour. Each start closes the sessions of earlier runs, and its fencing tokens are
-    /// higher than theirs.
+    /// fails to start unless its environment is Development or Testing. The journal is in a temporary directory that is deleted when the
+    /// ActorSystem terminates. Locks outlast a breakpoint of up to an hour. Each start closes the sessions of earlier runs, and its fencing
+    /// tokens are higher than theirs.
     /// </summary>
     public static AkkaConfigurationBuilder WithConsensusForDevelopment(this AkkaConfigurationBuilder builder) =>
         builder.WithConsensusForDevelopment(_ => { });

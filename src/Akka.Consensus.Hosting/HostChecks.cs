@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Actors.Setups;
+using Akka.Consensus.Seats;
 using Akka.DependencyInjection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
@@ -9,6 +11,9 @@ namespace Akka.Consensus.Hosting;
 /// <summary>Compares a node's settings with its host's environment and configuration, before the node grants a lock.</summary>
 internal static class HostChecks
 {
+    private const string OneReplica = "For one replica in production, call WithRemoting, WithClustering, WithConsensusClustering, and "
+        + "WithConsensus with Name = \"a\", Voters = 1, BootstrapNodes = [\"a\"], its own address in Peers, and a DataDirectory.";
+
     // Without one of these, a node would run with less protection, or outside its group.
     private static readonly string[] Guarded =
         ["groupkey", "operatorsecret", "tlscertificate", "tlscheckname", "tlsallowednames", "join", "group", "environment"];
@@ -17,37 +22,30 @@ internal static class HostChecks
     private static readonly string[] Identities = ["name", "nodeid", "indatabase"];
 
     /// <param name="system">The host's ActorSystem.</param>
-    /// <param name="sections">The paths of the sections that were passed to <c>WithConsensus</c>.</param>
-    public static void Require(ActorSystem system, IEnumerable<string> sections)
+    /// <param name="setup">What the application's calls have asked for.</param>
+    public static void Require(ActorSystem system, HostSetup setup)
     {
         var (config, services) = (system.Settings.Config, DependencyResolver.For(system).Resolver);
+        var environment = services.GetService<IHostEnvironment>()?.EnvironmentName;
         if (Protections.IsForDevelopment(config))
         {
-            RefuseProduction(services.GetService<IHostEnvironment>());
+            if (environment is not null)
+                DevelopmentEnvironments.Require(environment, "WithConsensusForDevelopment", OneReplica);
+            return;
         }
-        else if (services.GetService<IConfiguration>() is { } configuration)
-        {
-            if (configuration is IConfigurationRoot root)
-                RefuseHiddenValues(root, sections, HasSetup(config) ? Guarded : [.. Guarded, .. Identities]);
-            if (Protections.IsVoter(config))
-                Protections.RefuseIgnored(config, "configuration entry", configuration.AsEnumerable().Where(e => e.Value is [_, ..]));
-        }
+
+        if (NodeSetup.Of(config) is SeatSetup seated && !setup.Seat.IsBuild)
+            seated.RequireSharedDatabase(system.Settings.Setup, environment ?? DevelopmentEnvironments.OfProcess);
+        if (services.GetService<IConfiguration>() is not { } configuration)
+            return;
+        if (configuration is IConfigurationRoot root)
+            RefuseHiddenValues(root, setup.Sections, HasSetup(config) ? Guarded : [.. Guarded, .. Identities]);
+        if (Protections.IsVoter(config))
+            Protections.RefuseIgnored(config, "configuration entry", configuration.AsEnumerable().Where(e => e.Value is [_, ..]));
     }
 
     private static bool HasSetup(Config config) =>
         Protections.IsVoter(config) || config.GetStringList("akka.consensus.client.contact-points").Count > 0;
-
-    private static void RefuseProduction(IHostEnvironment? host)
-    {
-        if (host?.IsProduction() == true)
-        {
-            throw new ConsensusConfigurationException("WithConsensusForDevelopment cannot run in the environment Production, because each "
-                + "replica would grant every lock. For development, set DOTNET_ENVIRONMENT=Development. A test's host may ignore that "
-                + "variable, so call UseEnvironment(\"Testing\") on its builder, or set its EnvironmentName. "
-                + "For one replica in production, call WithRemoting, WithClustering, WithConsensusClustering, and WithConsensus with "
-                + "Name = \"a\", Voters = 1, BootstrapNodes = [\"a\"], its own address in Peers, and a DataDirectory.");
-        }
-    }
 
     /// <summary>Compose and similar tools turn a variable that is not set into an empty one, which hides the value of a file.</summary>
     private static void RefuseHiddenValues(IConfigurationRoot root, IEnumerable<string> sections, string[] keys)

@@ -31,6 +31,9 @@ internal sealed class HostSeat
 
     public IHostApplicationLifetime? Host { get; set; }
 
+    /// <summary>Whether the host runs only for a build, in whatever environment that has.</summary>
+    public bool IsBuild => Program == OpenApiGenerator;
+
     // The host may have handled a signal while an earlier service started, before the choice could notice it.
     private bool IsHostStopping => Host?.ApplicationStopping.IsCancellationRequested == true;
 
@@ -41,15 +44,14 @@ internal sealed class HostSeat
     /// <returns>The settings that depend on the seat.</returns>
     public Config Choose(SeatSetup setup, ActorSystemSetup plugins, Action check)
     {
-        var isBuild = Program == OpenApiGenerator;
         try
         {
             check();
-            var chosen = setup.Identify(plugins, waitsForDatabase: () => !isBuild && !IsHostStopping);
+            var chosen = setup.Identify(plugins, waitsForDatabase: () => !IsBuild && !IsHostStopping);
             _withdraw = ChosenSeat.WithdrawalOf(new NodeId(chosen.GetString("akka.consensus.node-id")));
-            return isBuild ? chosen.WithFallback(FreePort) : chosen;
+            return IsBuild ? chosen.WithFallback(FreePort) : chosen;
         }
-        catch (Exception failure) when (isBuild && failure is JournalException or ConsensusConfigurationException)
+        catch (Exception failure) when (IsBuild && failure is JournalException or ConsensusConfigurationException)
         {
             _omission = failure.Message;
             return $"akka.consensus.in-database = off\n{FreePort}";

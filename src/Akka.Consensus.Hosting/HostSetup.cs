@@ -65,7 +65,7 @@ internal sealed class HostSetup : Setup
         var setup = new HostSetup(builder);
         builder.Setups.Add(setup);
         builder.Setups.Add(BootstrapSetup.Create().WithConfig(new DeferredConfig(setup)));
-        builder.Setups.Add(new HostCheck(system => HostChecks.Require(system, setup.Sections)));
+        builder.Setups.Add(new HostCheck(system => HostChecks.Require(system, setup)));
         builder.StartActors((_, _) => setup.RequireApplied());
         return setup;
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Data.Sqlite;
 
 namespace Shop.Launcher;
 
@@ -35,6 +36,7 @@ internal sealed class Replica(int number, ClusterLayout layout, SingletonReport 
             [
                 "--Consensus:InDatabase=true", "--Consensus:Name=", "--Consensus:BootstrapNodes=",
                 "--Consensus:DataDirectory", layout.Folder,
+                $"--ConnectionStrings:Shop={new SqliteConnectionStringBuilder { DataSource = Path.Combine(layout.Folder, "shop.db") }}",
             ]
             :
             [

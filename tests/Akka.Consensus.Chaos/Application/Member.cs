@@ -38,7 +38,8 @@ internal sealed class Member(Layout layout, int index)
 
     public async Task RunAsync()
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        // The members have their own addresses, but share one SQLite file, which only a test may do.
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = layout.UsesSqlite ? "Testing" : null });
         builder.Logging.AddSimpleConsole(o => (o.SingleLine, o.TimestampFormat) = (true, "HH:mm:ss.fff "))
             .AddFilter("Microsoft.Extensions.Diagnostics", LogLevel.None);
         builder.Services.AddHealthChecks();

@@ -40,11 +40,54 @@ public sealed class WithoutAkkaSpec : IDisposable
     [InlineData("Development=true", "Remove Consensus:Development")]
     public async Task An_unsafe_or_invalid_section_should_be_refused_at_the_start(string settings, string words)
     {
-        await using var app = Build("Production", settings, Database);
+        await using var app = Build("Production", settings, "Host=127.0.0.1;Port=1", database: ConsensusDatabase.PostgreSql);
 
         var refusal = await Assert.ThrowsAnyAsync<Exception>(() => app.StartAsync());
 
         Assert.Contains(words, refusal.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Production", "", false, "relative path")]
+    [InlineData("Staging", "Host=127.0.0.1", false, "relative path")]
+    [InlineData("Production", "", true, "set Consensus:Host to 127.0.0.1")]
+    [InlineData("Production", "Host=192.0.2.1", true, "set Consensus:Host to 127.0.0.1")]
+    public async Task A_deployment_whose_replicas_could_have_a_file_each_should_be_refused(
+        string environment, string settings, bool isAbsolute, string remedy)
+    {
+        await using var app = Build(environment, settings, isAbsolute ? Database : "Data Source=shop.db");
+
+        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => app.StartAsync());
+
+        Assert.Matches($"all replicas must open one file.*{remedy}", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData("Prod")]
+    [InlineData("Staging")]
+    public async Task Development_mode_should_be_refused_in_any_deployment(string environment)
+    {
+        await using var app = Build(environment, "Development=true", connectionString: null);
+
+        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => app.StartAsync());
+
+        Assert.Contains("Remove Consensus:Development", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_graceful_stop_of_a_deployed_replica_should_release_its_locks()
+    {
+        await using var stopped = Build("Production", "Host=127.0.0.1", Database);
+        await stopped.StartAsync();
+        await stopped.Services.GetRequiredService<IReplicatedLocks>().Get("nightly").AcquireAsync(Patience);
+
+        await stopped.StopAsync();
+
+        await using var next = Build("Production", "Host=127.0.0.1", Database);
+        await next.StartAsync();
+        Assert.Empty(await next.Services.GetRequiredService<IReplicatedLocks>().ListAsync("nightly", timeout: Patience));
+        await next.StopAsync();
     }
 
     [Fact]
@@ -188,7 +231,8 @@ public sealed class WithoutAkkaSpec : IDisposable
         _folder.Delete(recursive: true);
     }
 
-    private WebApplication Build(string environment, string settings, string? connectionString, Action<IServiceCollection>? add = null)
+    private WebApplication Build(string environment, string settings, string? connectionString, Action<IServiceCollection>? add = null,
+        ConsensusDatabase database = ConsensusDatabase.Sqlite)
     {
         // The tests' own folder has the sample's appsettings.json.
         var builder = WebApplication.CreateSlimBuilder(
@@ -196,7 +240,7 @@ public sealed class WithoutAkkaSpec : IDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         builder.Configuration.AddCommandLine([.. settings.Split(' ').Where(one => one.Length > 0).Select(one => $"Consensus:{one}")]);
-        builder.Services.AddConsensus(ConsensusDatabase.Sqlite, connectionString, builder.Configuration.GetSection("Consensus"), options =>
+        builder.Services.AddConsensus(database, connectionString, builder.Configuration.GetSection("Consensus"), options =>
             (options.DataDirectory, options.SessionTimeToLive) = (Path.Combine(_folder.FullName, "node"), Patience));
         add?.Invoke(builder.Services);
         return builder.Build();

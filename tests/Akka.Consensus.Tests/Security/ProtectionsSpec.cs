@@ -139,14 +139,16 @@ public sealed class ProtectionsSpec : TestBed
         Assert.Equal("127.0.0.1", Cluster.Cluster.Get(host.System()).SelfAddress.Host);
     }
 
-    [Fact]
-    public async Task Development_mode_should_give_no_lock_in_production_even_before_the_host_starts()
+    [Theory]
+    [InlineData("Production")]
+    [InlineData("Prod")]
+    [InlineData("Staging")]
+    public async Task Development_mode_should_give_no_lock_in_a_deployment_even_before_the_host_starts(string environment)
     {
-        using var host = Create(akka => akka.WithConsensusForDevelopment(),
-            builder => builder.Environment.EnvironmentName = Environments.Production);
+        using var host = Create(akka => akka.WithConsensusForDevelopment(), builder => builder.Environment.EnvironmentName = environment);
 
         Assert.Throws<ConsensusConfigurationException>(host.Services.GetRequiredService<IReplicatedLocks>);
-        Assert.Matches("environment Production.*DOTNET_ENVIRONMENT.*Voters = 1", await RefusalAsync(host));
+        Assert.Matches($"environment {environment}.*DOTNET_ENVIRONMENT.*Voters = 1", await RefusalAsync(host));
     }
 
     private static Config Ours(string settings) =>

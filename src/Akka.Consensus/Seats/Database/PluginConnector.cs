@@ -49,6 +49,9 @@ internal sealed class PluginConnector
     /// <summary>Null if the application has given <c>DataOptions</c>.</summary>
     public string? ConnectionString { get; }
 
+    /// <summary>Null unless the application has given <c>DataOptions</c> that have a connection string.</summary>
+    public string? ConnectionStringOfOptions => Property(Property(_dataOptions, "ConnectionOptions"), "ConnectionString") as string;
+
     /// <summary>Our package does not reference the plugin, so NuGet cannot enforce its version.</summary>
     /// <exception cref="ConsensusConfigurationException">The plugin is too old.</exception>
     public static void RequireVersion(Version plugin)
