@@ -20,6 +20,7 @@ internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsD
     private readonly ClusterView _view = new(cluster);
     private readonly IActorRef _retention = Start(Workaround.SystemMessages, Props.Create<SystemMessageRetention>(cluster));
     private readonly IActorRef _events = Start(Workaround.ClusterEvents, Props.Create<ReachabilityEvents>(cluster));
+    private Task _marginRefresh = Task.CompletedTask;
     private bool _hasJoined;
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -55,6 +56,9 @@ internal sealed class ClusteringGuardian(Cluster.Cluster cluster, bool areSeedsD
                 MemberState.Of(_system).DownReason = problem;
                 _system.ConsensusLog().Error("This node leaves the cluster. {0}", problem);
                 cluster.Leave(cluster.SelfAddress);
+                break;
+            case Actors.Tick when _marginRefresh.IsCompleted:
+                _marginRefresh = CoordinatorMargins.Of(_system).RefreshAsync([.. _view.Members]);
                 break;
             case Status.Failure failure:
                 var reason = MemberState.Of(_system).DownReason = failure.Cause.GetBaseException().Message;

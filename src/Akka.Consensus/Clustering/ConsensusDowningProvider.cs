@@ -19,24 +19,25 @@ internal sealed class ConsensusDowningProvider : IDowningProvider
 
     private readonly Cluster.Cluster _cluster;
     private readonly bool _defersSeeds;
+    private readonly TimeSpan _margin;
+    private readonly bool _isMarginForAll;
 
     /// <summary>Called by Akka.Cluster.</summary>
     public ConsensusDowningProvider(ActorSystem system, Cluster.Cluster cluster)
     {
         ArgumentNullException.ThrowIfNull(system);
         var config = system.Settings.Config;
-        DownRemovalMargin = IsMarginSet(config) ? config.GetTimeSpan(MarginKey)
-            : LeaseCheck.ConfiguresOtherLease(config) ? config.GetTimeSpan(StableAfterKey)
-            : TimeSpan.Zero;
+        (_margin, _isMarginForAll) = (config.GetTimeSpan(IsMarginSet(config) ? MarginKey : StableAfterKey), HasMargin(config));
         var seeds = config.GetStringList("akka.cluster.seed-nodes", []);
         (_cluster, _defersSeeds) = (cluster, seeds.Count > 0 && seeds.SequenceEqual(config.GetStringList("akka.consensus.seed-nodes", [])));
     }
 
     /// <summary>
     /// <c>akka.cluster.down-removal-margin</c>, if it is set. Otherwise zero, because the leases prevent two instances from running, or
-    /// <c>stable-after</c> if another lease implementation is configured.
+    /// <c>stable-after</c> if another lease implementation is configured, or for the <see cref="CoordinatorMargins"/>.
     /// </summary>
-    public TimeSpan DownRemovalMargin { get; }
+    public TimeSpan DownRemovalMargin =>
+        _isMarginForAll || CoordinatorMargins.Of(_cluster.System).IsNeededByCaller() ? _margin : TimeSpan.Zero;
 
     /// <inheritdoc/>
     public Props DowningActorProps =>

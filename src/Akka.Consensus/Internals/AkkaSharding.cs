@@ -86,6 +86,10 @@ internal static class AkkaSharding
     /// <summary>The singleton manager of a region's coordinator.</summary>
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
 
+    /// <summary>The singleton manager above a shard coordinator; null if the path is not a coordinator's.</summary>
+    public static ActorPath? ManagerOf(ActorPath actor) =>
+        actor.Elements is ["system", _, _, "singleton", "coordinator"] ? actor.Parent.Parent : null;
+
     /// <summary>Puts a message into a ShardingEnvelope.</summary>
     public static object Wrap(string entityId, object message) => NewEnvelope!.Invoke([entityId, message]);
 
