@@ -9,14 +9,14 @@ namespace Akka.Consensus.Hosting;
 /// <summary>
 /// Like <see cref="QuorumHealthCheck"/> until that has passed once, so that a rollout waits for each node. From then on it is at worst
 /// degraded: a problem of the group affects all replicas, and they can still serve the requests that need no lock. Only a node
-/// that has stopped permanently, after its removal for example, is unhealthy again. With seats, the first pass also waits for
+/// that has stopped permanently, after its removal for example, is unhealthy again. The first pass also waits for
 /// <see cref="ClusterReadiness"/>.
 /// </summary>
 internal sealed class ReadinessHealthCheck : IAkkaHealthCheck
 {
     public const string Name = "akka.consensus.ready";
 
-    // A process that joins only when it is ready, or waits for min-nr-of-members, must not block its rollout.
+    // A member that waits for min-nr-of-members must not block its rollout.
     private static readonly TimeSpan LongestJoin = TimeSpan.FromSeconds(30);
 
     // Kubernetes fails a probe that takes a second, whatever its result.
@@ -39,12 +39,10 @@ internal sealed class ReadinessHealthCheck : IAkkaHealthCheck
         return result;
     }
 
-    private async Task<string?> FindClusterWaitAsync(ActorSystem system)
+    private Task<string?> FindClusterWaitAsync(ActorSystem system)
     {
         var consensus = Consensus.Get(system);
         var end = _firstQuorumAt.Value + consensus.Settings.Client.SessionTimeToLive + LongestJoin;
-        return consensus.Setup.IsReadyOnlyInCluster && Clock.Now < end
-            ? await ClusterReadiness.FindWaitAsync(system).ConfigureAwait(false)
-            : null;
+        return ClusterReadiness.FindWaitAsync(system, waitsForAll: consensus.Setup.IsReadyOnlyInCluster && Clock.Now < end);
     }
 }

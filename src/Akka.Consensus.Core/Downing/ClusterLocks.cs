@@ -69,6 +69,10 @@ internal static class ClusterLocks
     /// <summary>Whether the member with this value keeps Akka's system messages across a failed connection.</summary>
     public static bool RetainsMessages(string value) => value.StartsWith(Up, StringComparison.Ordinal);
 
+    /// <summary>What follows a prefix in the name of a lock; null unless that begins with the id of a member of this system.</summary>
+    public static string? IdIn(string name, string prefix, string system) =>
+        name.StartsWith($"{prefix}{system}@", StringComparison.Ordinal) ? name[prefix.Length..] : null;
+
     /// <summary>The name of a member's ActorSystem. Clusters with different names may share one group.</summary>
     public static string SystemOf(string id) => id[..Math.Max(0, id.IndexOf('@'))];
 

@@ -8,7 +8,12 @@ namespace Akka.Consensus.Core.Downing;
 /// <param name="Token">The token of the grant. A higher one was granted later.</param>
 /// <param name="RetainsMessages">See <see cref="ClusterLocks.RetainsMessages"/>.</param>
 /// <param name="Session">The session that holds the lock, and the member's leases.</param>
-internal readonly record struct Registration(NodeId? Node, FencingToken Token, bool RetainsMessages, SessionId Session);
+internal readonly record struct Registration(NodeId? Node, FencingToken Token, bool RetainsMessages, SessionId Session)
+{
+    /// <summary>Reads a value of <see cref="ClusterLocks.ValueOf"/>.</summary>
+    public static Registration Of(string value, FencingToken token, SessionId session) =>
+        new(ClusterLocks.NodeIn(value), token, ClusterLocks.RetainsMessages(value), session);
+}
 
 /// <summary>What the log says about the members of one Akka cluster: the held <see cref="ClusterLocks"/>, and the voters.</summary>
 internal sealed class Registry
@@ -24,7 +29,7 @@ internal sealed class Registry
             if (held.Value is not { } value)
                 continue;
             if (IdIn(ClusterLocks.MemberPrefix) is { } member)
-                Members[member] = new(ClusterLocks.NodeIn(value), held.Token, ClusterLocks.RetainsMessages(value), held.Session);
+                Members[member] = Registration.Of(value, held.Token, held.Session);
             else if (IdIn(ClusterLocks.DownedPrefix) is { } downed)
                 Downed[downed] = value;
             else if (IdIn(ClusterLocks.LinkPrefix) is { } reporter)
@@ -38,8 +43,7 @@ internal sealed class Registry
             else if (IdIn(ClusterLocks.LeaveRequestPrefix) is { } leaving)
                 LeaveRequests[leaving] = value;
 
-            string? IdIn(string prefix) =>
-                held.Name.StartsWith($"{prefix}{system}@", StringComparison.Ordinal) ? held.Name[prefix.Length..] : null;
+            string? IdIn(string prefix) => ClusterLocks.IdIn(held.Name, prefix, system);
         }
     }
 

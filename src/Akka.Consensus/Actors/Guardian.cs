@@ -67,7 +67,6 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             Context.ActorOf(monitor.WithDeploy(Deploy.Local));
         }
 
-        // Other processes connect as soon as they have this one's address, so it is published only after the subscription.
         _consensus.Setup.PublishAddress((ExtendedActorSystem)Context.System, _consensus);
         if (_router is not null && !peers.Identity.IsDrill)
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
@@ -126,7 +125,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 break;
             case AssociationEvent association:
                 if (association is AssociatedEvent)
-                    Connected(association.RemoteAddress);
+                    _consensus.Peers.Routes.Gates.Open(association.RemoteAddress);
                 break;
             case JournalOpened:
                 if (_group.IsNobody() && !_isStopping)
@@ -170,12 +169,6 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         _log.Error(
             "The actor {0} was stopped unexpectedly and is being restarted. Check what stopped it.", _group.Path.ToStringWithoutAddress());
         StartGroup();
-    }
-
-    private void Connected(Akka.Actor.Address address)
-    {
-        _consensus.Peers.Routes.Gates.Contacts?.Add(address);
-        _consensus.Peers.Routes.Gates.Open(address);
     }
 
     private void Add(Member member)

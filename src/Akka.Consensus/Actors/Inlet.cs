@@ -53,8 +53,13 @@ internal sealed class Inlet : UntypedActor
     protected override void OnReceive(object message)
     {
         if (message is Terminated gone)
+        {
             Watchdog.ReportStopped(gone.ActorRef, _consensus, isVoter: true);
-        else
-            _target(message)?.Forward(InletMailbox.Unwrap(message));
+            return;
+        }
+
+        // Akka's event for a new connection would not do. After a restart at the same address, it can come before any subscriber.
+        _consensus.Peers.Routes.Gates.Contacts?.Add(Sender.Path.Address);
+        _target(message)?.Forward(InletMailbox.Unwrap(message));
     }
 }

@@ -14,5 +14,8 @@ internal sealed class MemberState : IExtension
     /// <summary>Whether no other member is up, so that nothing can be handed over.</summary>
     public bool IsLast { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the log alone leads this process into a cluster, so that its join cannot depend on its readiness.</summary>
+    public bool JoinsThroughLog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public static MemberState Of(ActorSystem system) => SystemExtension<MemberState>.Of(system, _ => new());
 }

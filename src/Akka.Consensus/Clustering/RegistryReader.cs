@@ -26,12 +26,14 @@ internal static class RegistryReader
             var status = await client.StatusAsync(Patience, CancellationToken.None).ConfigureAwait(false);
             return status.IsLeaderHeard ? new Registry(system, locks, status.Voters) : null;
         }
-        catch (Exception unanswered)
-            when (unanswered is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
+        catch (Exception failure) when (IsUnanswered(failure))
         {
             return null;
         }
     }
+
+    public static bool IsUnanswered(Exception failure) =>
+        failure is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException;
 
     private static bool IsBeforeViews(string name) => string.CompareOrdinal(name, ClusterLocks.ViewPrefix) < 0;
 }

@@ -51,7 +51,15 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
     /// <returns>Empty if the application has chosen a value.</returns>
     public static Config ExclusivePort(Config present) => present.HasPath(ReuseKey) ? Config.Empty : $"{ReuseKey} = off";
 
-    public override Config Identify(ActorSystemSetup setup) => Identify(setup, waitsForDatabase: null).WithFallback(ExclusivePort(Config));
+    public override Config Identify(ActorSystemSetup setup)
+    {
+        RequireSharedDatabase(setup, DevelopmentEnvironments.OfProcess);
+        return Identify(setup, waitsForDatabase: null).WithFallback(ExclusivePort(Config));
+    }
+
+    /// <inheritdoc cref="SharedSqliteFile.Require" path="/exception"/>
+    public void RequireSharedDatabase(ActorSystemSetup setup, string environment) =>
+        SharedSqliteFile.Require(Config, setup, Settings.Journal, environment);
 
     /// <inheritdoc cref="SeatStart.Choose" path="/exception"/>
     public Config Identify(ActorSystemSetup setup, Func<bool>? waitsForDatabase)
@@ -94,6 +102,16 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
     }
 
     public override Contacts NewContacts(Func<IEnumerable<Address>> trusted) => new(trusted);
+
+    /// <summary>A process that has released its seat, or whose exit is proven, is gone. One that holds it may only be paused.</summary>
+    public override TimeSpan PatienceWith(NodeId? node, Address address)
+    {
+        var ofSession = base.PatienceWith(node, address);
+        if (node is null || Keeper is not { } keeper)
+            return ofSession;
+        var held = keeper.Read(holder => holder.View.Table.Seats.FirstOrDefault(seat => seat.Id == node && seat.Address == $"{address}"));
+        return held is null ? TimeSpan.Zero : new[] { ofSession, held.Wait }.Max();
+    }
 
     public override PeerFile? OpenPeerFile(ILoggingAdapter log) => null;
 

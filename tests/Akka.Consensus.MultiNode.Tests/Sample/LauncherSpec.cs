@@ -49,9 +49,6 @@ public sealed class LauncherSpec
         await Task.WhenAll(Names.Select(name => launcher.SaidAsync($"{name} is ready.")));
         Assert.Contains("\"sold\":1", await SellAsync(), StringComparison.Ordinal);
 
-        // The replicas are ready a moment before all three vote. Until then, shop-0 may be the only voter, and its crash an outage.
-        await Task.WhenAll(Names.Select(name => UntilAsync(() => File.ReadLines($"{folder}/in-database/{name}.log")
-            .Any(line => line.Split("The voters of configuration") is [_, var voters] && voters.Split(", ").Length == Names.Length))));
         await launcher.WriteLineAsync("kill shop-0");
         await launcher.SaidAsync("shop-0 has exited");
         await launcher.WriteLineAsync("start shop-0");

@@ -1,4 +1,5 @@
 using Akka.Cluster.Hosting;
+using Akka.Consensus.Clustering;
 using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Downing;
@@ -74,6 +75,42 @@ public sealed class ClusterJoinerSpec : ClusteredHosts
             node.Fail("The test has stopped it.");
             return UntilAsync(() => !node.View.Leads);
         }));
+    }
+
+    [Fact]
+    public async Task A_founder_should_wait_for_a_member_that_has_lost_its_lock_until_that_is_downed()
+    {
+        var voter = await StartVoterOutsideAsync("akka.consensus.client.session-ttl = 1h");
+        var (locks, member) = (LocksOf(voter), $"shop@127.0.0.1:{NextPort}#1");
+        var registration = new LockOptions { Value = ClusterLocks.ValueOf(node: null), MaxHold = TimeSpan.FromMilliseconds(1) };
+        await HoldAsync(ClusterLocks.Member(member), registration);
+        await UntilAsync(async () => await locks.ListAsync(ClusterLocks.Member(member)) is []);
+
+        Assert.False(await FormAsync(voter));
+
+        await HoldAsync(ClusterLocks.Downed(member), new LockOptions { Value = ClusterLocks.Exited });
+        await UntilAsync(() => FormAsync(voter));
+
+        Task HoldAsync(string name, LockOptions options) =>
+            locks.Client.AcquireAsync(new Acquire(name, Waits: true), options, Patience, queued: null, CancellationToken.None);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_process_should_not_be_ready_outside_a_cluster_that_it_could_join(bool joinsThroughLog)
+    {
+        var voter = await StartVoterOutsideAsync();
+        await UntilAsync(async () => await FindWaitAsync() is null);
+
+        if (joinsThroughLog)
+            MemberState.Of(voter.System()).JoinsThroughLog = true;
+        else
+            await LeaseGate.Of((await StartFirstSeedAsync(null)).System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
+
+        Assert.Contains("has not joined", await FindWaitAsync(), StringComparison.Ordinal);
+
+        Task<string?> FindWaitAsync() => ClusterReadiness.FindWaitAsync(voter.System(), waitsForAll: false);
     }
 
     [Fact]
@@ -160,8 +197,10 @@ public sealed class ClusterJoinerSpec : ClusteredHosts
             return _ => true;
         }, CancellationToken.None).WaitAsync(Patience);
 
-    private Task<IHost> StartInStagingAsync() =>
-        StartAsync(hocon: Seed(NextAddress), options: new() { ContactPoints = [FirstAddress], Environment = "staging" });
+    private Task<IHost> StartInStagingAsync() => StartFirstSeedAsync("staging");
+
+    private Task<IHost> StartFirstSeedAsync(string? environment) =>
+        StartAsync(hocon: Seed(NextAddress), options: new() { ContactPoints = [FirstAddress], Environment = environment });
 
     /// <summary>Without peers and seed nodes, it leaves the join to the test.</summary>
     private async Task<IHost> StartVoterOutsideAsync(string hocon = "")

@@ -100,6 +100,11 @@ internal abstract class NodeSetup(Config config)
     /// <summary>Limits the addresses to which the node connects; null for no limit.</summary>
     public virtual Contacts? NewContacts(Func<IEnumerable<Address>> trusted) => null;
 
+    /// <summary>For how long after the quorum's return a member of the Akka cluster that has lost its lock may take it again.</summary>
+    /// <param name="node">The member's node; null if it has none.</param>
+    /// <param name="address">The member's address.</param>
+    public virtual TimeSpan PatienceWith(NodeId? node, Address address) => Settings.Client.SessionTimeToLive;
+
     /// <summary>The addresses of the members, for the next start; null if they are kept elsewhere.</summary>
     public virtual PeerFile? OpenPeerFile(ILoggingAdapter log) => new(Settings.DataDirectory, log);
 

@@ -16,7 +16,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     private static readonly TimeSpan LongStart = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongJoin = TimeSpan.FromMinutes(1);
 
-    // Enough to meet running nodes, and for members to register again after an outage of the quorum.
+    // Enough to meet running nodes.
     private static readonly TimeSpan ShortSearch = TimeSpan.FromSeconds(3);
 
     // Without a quorum no singleton can run, so a node of an existing group loses little by waiting for one.
@@ -95,6 +95,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
             await Task.Delay(Pause).ConfigureAwait(false);
         if (!consensus.IsVoter && !settings.PeerNames.IsEmpty)
             PeerSearch.Start(system, settings.PeerNames, consensus.Peers, isNeeded: () => joiner.IsOutside);
+        MemberState.Of(system).JoinsThroughLog = settings.SeedNodes.IsEmpty;
         if (!settings.SeedNodes.IsEmpty)
         {
             var readsLog = consensus.IsVoter || settings.Environment.Length > 0;
@@ -171,16 +172,11 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
 
     private async Task JoinEnvironmentAsync(ClusterJoiner joiner)
     {
-        var withQuorum = new Stopwatch();
         while (joiner.IsOutside)
         {
             var registered = await joiner.FindRegisteredAsync().ConfigureAwait(false);
-            if (registered is null)
-                withQuorum.Reset();
-            else
-                withQuorum.Start();
             joiner.Join(registered ?? []);
-            if (registered is [] && withQuorum.Elapsed >= ShortSearch
+            if (registered is []
                 && await joiner.FormUnlessRegisteredAsync(Announce, findMayRun: null, CancellationToken.None).ConfigureAwait(false))
                 return;
             await Task.Delay(Pause).ConfigureAwait(false);

@@ -35,20 +35,14 @@ internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> a
 
     private SessionClient Client => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
 
-    /// <summary>The addresses of the members that hold their locks; null if no quorum responds.</summary>
-    public async Task<List<Address>?> FindRegisteredAsync(Func<Registration, Address, bool>? mayRun = null)
-    {
-        var own = _cluster.SelfAddress;
-        var registry = await RegistryReader.TryReadAsync(Client, ClusterName.Of(system)).ConfigureAwait(false);
-        return registry?.Members.Where(member => mayRun?.Invoke(member.Value, AddressOf(member.Key)) != false).Select(member => member.Key)
-            .Except(registry.Downed.Keys).Select(AddressOf).ToList();
+    private MemberSearch Search => field ??= new MemberSearch(system, Targets);
 
-        Address AddressOf(string id) => Address.Parse($"{own.Protocol}://{own.System}@{ClusterLocks.AddressOf(id).Split('@')[^1]}");
-    }
+    /// <inheritdoc cref="MemberSearch.FindAsync"/>
+    public Task<List<Address>?> FindRegisteredAsync(Func<Registration, Address, bool>? mayRun = null) => Search.FindAsync(mayRun);
 
     /// <summary>
     /// A member that does not vote may have outlived all voters, and another node may have formed a cluster a moment ago. The first
-    /// holds its member lock. The second holds the formation lock until it has its member lock.
+    /// holds its member lock, or has lost it in the outage. The second holds the formation lock until it has its member lock.
     /// </summary>
     /// <returns>Whether this node has formed the cluster.</returns>
     public async Task<bool> FormUnlessRegisteredAsync(Action announce, Func<Task<Predicate<Registration>>>? findMayRun,

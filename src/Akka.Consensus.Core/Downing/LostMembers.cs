@@ -1,0 +1,37 @@
+using Akka.Consensus.Core.Locks;
+
+namespace Akka.Consensus.Core.Downing;
+
+/// <summary>
+/// The members of an Akka cluster that hold no lock, but may have survived an outage of the quorum. Such a member first closes its lost
+/// session, or lets it expire, and only then takes its lock again. So a <see cref="Registry"/> without members does not prove that no
+/// cluster runs. Not thread-safe.
+/// </summary>
+/// <param name="system">The name of the cluster's ActorSystems.</param>
+internal sealed class LostMembers(string system)
+{
+    private readonly SortedDictionary<string, Registration> _members = new(StringComparer.Ordinal);
+
+    /// <summary>The registrations that they have lost, by id.</summary>
+    public IReadOnlyDictionary<string, Registration> All => _members;
+
+    /// <summary>Takes the next event of the log. Those of other locks are ignored.</summary>
+    public void Observe(in LockEvent happened)
+    {
+        if (ClusterLocks.IdIn(happened.Name, ClusterLocks.DownedPrefix, system) is { } downed && happened.Kind == LockEventKind.Granted)
+            _members.Remove(downed);
+
+        // A request without a value is that of another member, which has waited for the lock.
+        if (ClusterLocks.IdIn(happened.Name, ClusterLocks.MemberPrefix, system) is not { } id || happened.Text is not { } value)
+            return;
+        if (happened.Kind == LockEventKind.Lost)
+        {
+            _members[id] = Registration.Of(value, happened.Token, happened.Owner.Session);
+        }
+        else if (happened.Kind is LockEventKind.Granted or LockEventKind.Released)
+        {
+            // A cluster has run with a quorum since those losses, and has downed their members or replaced their cluster.
+            _members.Clear();
+        }
+    }
+}
