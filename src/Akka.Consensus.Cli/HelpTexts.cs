@@ -253,14 +253,15 @@ internal static class HelpTexts
         Without --token, all holders lose the lock. The LockOwner of each also stops waiting for other locks. Without an operator secret,
         every client may run this command.
 
-        If the holder requested a lock delay, the delay takes effect, and the command reports that. Run the command again to end the delay
-        immediately. `akka-consensus locks NAME` shows a lock with a delay in effect as `kept-back`.
+        If the holder requested a lock delay, the delay takes effect, and the command reports that. Only --end-delay ends it
+        early. `akka-consensus locks NAME` shows a lock with a delay in effect as `kept-back`.
 
         Examples:
           akka-consensus release nightly-report --force
           akka-consensus release nightly-report --force --token 1234 --by on-call      only if that one still holds it
+          akka-consensus release nightly-report --force --end-delay                    when the former holder has stopped working
 
-        Exit codes: 0 force-released, or the delay was ended; 1 the lock is not held, or not with that token; 64 invalid usage;
+        Exit codes: 0 force-released, or the delay was ended; 1 there is no such holder or delay; 64 invalid usage;
           75 no quorum responded within 5 s.
         """;
 

@@ -44,7 +44,7 @@ internal static class LockActions
                 + "has stopped before the next holder begins.",
             "If that work still runs, only fencing tokens protect the resource.",
             Afterwards(details, lost: [], isDelayed: details.KeptBack.Count > 1),
-        ], async by => await locks.ForceReleaseAsync(name, kept.Token, by).ConfigureAwait(false)
+        ], async by => await locks.EndDelayAsync(name, kept.Token, by).ConfigureAwait(false)
             ? $"The lock delay on '{name}' has ended."
             : throw ended);
     }

@@ -34,6 +34,9 @@ internal abstract record Command
     /// <summary>The command that a leader proposes instead, depending on whether the client is an operator's.</summary>
     public virtual Command AskedBy(bool isOperators) => this;
 
+    /// <summary>This without what a format lacks. An older node would drop that when it reads the entry, and apply another one.</summary>
+    public virtual Command InFormat(int format) => this;
+
     /// <summary>The answer to a client that is not an operator's; null if every client may send the command.</summary>
     public virtual IMessage? FindRefusal() => null;
 }

@@ -5,8 +5,11 @@ namespace Akka.Consensus.MultiNode.Tests;
 /// <summary>Builds the programs of releases, unless an earlier run has done so. That needs a clone with its history.</summary>
 internal static class Releases
 {
-    /// <summary>Release 1.0.</summary>
-    public const string Last = "f066defc";
+    /// <summary>Release 2.0.</summary>
+    public const string Last = "6ef48100";
+
+    /// <summary>Release 1.0, the last one with the former journal stores.</summary>
+    public const string WithFormerStores = "f066defc";
 
     /// <summary>Its nodes cannot run beside this version, but their data of format 2 opens.</summary>
     public const string OfFormat2 = "94e72c09";

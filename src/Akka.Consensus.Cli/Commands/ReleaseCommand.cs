@@ -5,19 +5,20 @@ using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary><c>release NAME --force</c>: revokes a lock from its holder, and ends the delay after a loss.</summary>
+/// <summary><c>release NAME --force</c>: revokes a lock from its holders, or with <c>--end-delay</c> ends the delay after a loss.</summary>
 internal static class ReleaseCommand
 {
+    private const string EndDelayHint = "To end the delay, run the command with --end-delay.";
+
     public static Command Create()
     {
         var name = new Argument<string>("NAME") { Description = "The lock." };
         var force = new Option<bool>("--force") { Description = "Confirm the release: the holder may still be working under the lock." };
+        var endDelay = new Option<bool>("--end-delay") { Description = "End the lock delay that is in effect, and release no holder." };
         var by = OperatorOption.Create("The operator's name, shown to the holder and in the history.");
         var token = TokenOption();
         var json = ClusterQuery.JsonOption();
-        var command = new Command("release",
-            "Force-release a lock, or end its lock delay.") { name, force, by, token,
-                json };
+        var command = new Command("release", "Force-release a lock, or end its lock delay.") { name, force, endDelay, by, token, json };
         var options = AccessOptions.Of(command);
         command.SetAction(parsed =>
         {
@@ -25,12 +26,11 @@ internal static class ReleaseCommand
             var lockName = parsed.GetRequiredValue(name);
             LockNames.CheckKnown(lockName);
             var who = OperatorOption.Checked(parsed.GetRequiredValue(by));
+            var effect = parsed.GetValue(endDelay) ? "ends the lock delay" : "force-releases the lock";
             return parsed.GetValue(force)
-                ? RunAsync(lockName, who, parsed.GetValue(token), access, parsed.GetValue(json))
-                : throw new CliException(
-                    $"release {lockName}: This force-releases the lock. The next waiter gets it while the holder may still "
-                        + "be working. "
-                    + "Use --force to confirm.", ExitCodes.Usage);
+                ? RunAsync(lockName, who, parsed.GetValue(token), parsed.GetValue(endDelay), access, parsed.GetValue(json))
+                : throw new CliException($"release {lockName}: This {effect}. The next waiter gets the lock while the holder may still be "
+                    + "working. Use --force to confirm.", ExitCodes.Usage);
         });
         return command;
     }
@@ -49,15 +49,16 @@ internal static class ReleaseCommand
         },
     };
 
-    private static Task<int> RunAsync(string name, string by, FencingToken? token, Access access, bool json) =>
+    private static Task<int> RunAsync(string name, string by, FencingToken? token, bool endsDelay, Access access, bool json) =>
         ClusterQuery.AskAsync(access, async (locks, stop) =>
         {
             var details = await locks.DescribeAsync(name, ClusterQuery.Patience, stop);
-            var (holders, keptBack) = Wanted(details, token);
+            var holders = endsDelay ? [] : HoldersOf(details, token);
+            var keptBack = endsDelay ? DelaysOf(details, token) : [];
             var taken = new List<ClaimStatus>();
             foreach (var holder in holders)
             {
-                // An owner loses all its holds at once. A second call would end the delay that the first has begun.
+                // An owner loses all its holds at once.
                 if (taken.Exists(t => holder.Owner > 0 && (t.Request.Session, t.Owner) == (holder.Request.Session, holder.Owner))
                     || await locks.ForceReleaseAsync(name, holder.Token!.Value, by, ClusterQuery.Patience, stop))
                     taken.Add(holder);
@@ -68,18 +69,17 @@ internal static class ReleaseCommand
             var freed = new List<KeptBackStatus>();
             foreach (var kept in keptBack)
             {
-                if (await locks.ForceReleaseAsync(name, kept.Token, by, ClusterQuery.Patience, stop))
+                if (await locks.EndDelayAsync(name, kept.Token, by, ClusterQuery.Patience, stop))
                     freed.Add(kept);
             }
 
-            if (token is null && details.Holding > details.Holders.Count)
+            if (!endsDelay && token is null && details.Holding > details.Holders.Count)
                 Failures.Warn($"release {name}: {details.Holding - details.Holders.Count} more owners hold the lock. Run the command "
                     + "again.");
             var still = taken.Count > 0 ? (await locks.DescribeAsync(name, ClusterQuery.Patience, stop)).KeptBack : [];
             if (still.Count > 0)
                 Failures.Warn($"release {name}: The lock delay is in effect for up to {Words.Of(still.Max(k => k.Delay))}, as the holder "
-                    + "requested. "
-                    + "Run the command again to end the delay.");
+                    + $"requested. {EndDelayHint}");
             if (json)
                 Terminal.Out.Line(Json.Text(ToJson(name, by, taken, freed)));
             else
@@ -88,17 +88,20 @@ internal static class ReleaseCommand
             return taken.Count + freed.Count > 0 ? ExitCodes.Success : ExitCodes.Failure;
         });
 
-    private static (List<ClaimStatus> Holders, List<KeptBackStatus> KeptBack) Wanted(LockDetails details, FencingToken? token)
+    private static List<ClaimStatus> HoldersOf(LockDetails details, FencingToken? token)
     {
-        if (details.Holders.Count == 0 && details.KeptBack.Count == 0)
-            throw new CliException($"release {details.Name}: The lock is not held.");
-        var wanted = details.Holders.Where(h => token is null || h.Token == token).ToList();
-        var keptBack = details.KeptBack.Where(k => token is null || k.Token == token).ToList();
-        return wanted.Count + keptBack.Count > 0
-            ? (wanted, keptBack)
-            : throw new CliException($"release {details.Name}: The lock is not held with token {token}. See akka-consensus locks "
-                + $"{details.Name}.");
+        if (details.Holders.Where(h => token is null || h.Token == token).ToList() is [_, ..] wanted)
+            return wanted;
+        var name = details.Name;
+        var found = details.Holders.Count == 0 ? "The lock is not held."
+            : $"The lock is not held with token {token}. See akka-consensus locks {name}.";
+        var isDelayed = details.KeptBack.Any(k => token is null || k.Token == token);
+        throw new CliException($"release {name}: {found}" + (isDelayed ? $" Its lock delay is in effect. {EndDelayHint}" : ""));
     }
+
+    private static List<KeptBackStatus> DelaysOf(LockDetails details, FencingToken? token) =>
+        details.KeptBack.Where(k => token is null || k.Token == token).ToList() is [_, ..] wanted ? wanted
+            : throw new CliException($"release {details.Name}: No lock delay is in effect{(token is null ? "" : $" for token {token}")}.");
 
     private static void Print(List<ClaimStatus> taken, List<KeptBackStatus> freed)
     {

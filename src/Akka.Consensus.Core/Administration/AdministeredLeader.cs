@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
@@ -106,6 +107,10 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
 
     private void Handle(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
+        // Only a newcomer's greeting has a version.
+        if (message is HeartbeatReply { Version: < Versions.Current } or MemberReport { Version: < Versions.Current }
+            or Hello { Version: > 0 and < Versions.Current })
+            leader.MeetOlderNode(effects);
         switch (message)
         {
             case MembershipApplied or MemberReport or Ready:

@@ -79,7 +79,8 @@ internal sealed record NewEpoch(int Epoch, long Group)
             }
         }
 
-        foreach (var floor in log.After(snapshot?.Index ?? log.Start).Where(entry => entry is BeginEpoch or RaiseTokens))
+        var entries = log.After(snapshot?.Index ?? log.Start);
+        foreach (var floor in entries.Where(entry => entry is BeginEpoch or RaiseTokens or Reconfigure { RaisesTokens: true }))
             locks.Apply(LogIndex.Zero, floor);
         return locks.LastToken;
     }

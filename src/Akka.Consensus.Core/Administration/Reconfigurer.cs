@@ -191,9 +191,16 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     /// Whether every node is known to support this build's format. Learners and leaving members read the log too. A node that stands by
     /// reads none, but the raise would keep it from ever replacing a voter.
     /// </summary>
-    private bool AreAllUpgraded(TimeSpan now) =>
-        Membership.Members.All(m => Monitor(now).VersionOf(now, m) >= Versions.Current)
-        && !Autopilot.ExpectsOlderNewcomer(now, Membership, Monitor(now));
+    /// <remarks>
+    /// A leader with seats that awaits the format grants no lock meanwhile, so it does not wait for stopped members. It has met no older
+    /// node, and whichever replica starts next takes their seats.
+    /// </remarks>
+    private bool AreAllUpgraded(TimeSpan now)
+    {
+        var (monitor, omitsStopped) = (Monitor(now), Membership.HasSeats && leader.AwaitsFormat);
+        return Membership.Members.All(m => monitor.VersionOf(now, m) >= Versions.Current || (omitsStopped && monitor.IsStopped(now, m)))
+            && !Autopilot.ExpectsOlderNewcomer(now, Membership, monitor);
+    }
 
     private string? FindSilentVoters(TimeSpan now, Membership next)
     {

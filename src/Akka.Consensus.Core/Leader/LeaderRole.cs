@@ -45,6 +45,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     // The leader under which the learner got the first query that may still wait there; null if there is no such query.
     private Ballot? _heldUnder;
 
+    private bool _hasMetOlderNode;
+
     // The last ballot for which RaiseTokens has run.
     private Ballot _raisedIn = Ballot.Zero;
 
@@ -66,8 +68,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>Returns the Unix time, from which the tokens get their floor; null for no floor.</summary>
     public Func<TimeSpan>? WallClock { private get; set; }
 
-    /// <summary>See <see cref="AwaitsFormat"/>. Lower it only for a log without a <c>Reconfigurer</c>, whose format never rises.</summary>
-    public int OldestFormat { private get; set; } = Versions.Oldest;
+    /// <summary>The format of the commands in a log without a <c>Reconfigurer</c>, whose membership never changes; otherwise null.</summary>
+    public int? FixedFormat { private get; set; }
 
     /// <summary>
     /// Whether the group's format must rise before this node takes commands or operators' requests, or lets its watches propose. That is
@@ -79,8 +81,12 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// applied by the rules of their format, which depend only on the log.
     /// <para>The raise needs only a quorum, because every node that is not refused supports <see cref="Versions.Oldest"/>. Keep-alives and
     /// queries do not wait: they mean the same in every format. No session expires during the wait.</para>
+    /// <para>A group with seats waits for format 7 too, which <see cref="Members.Reconfigure.RaisesTokens"/>. Its database may be the
+    /// restored dump of an earlier format, whose tokens are below those that were granted since. An older node that runs shows a rollout
+    /// instead, in which the tokens have not moved yet.</para>
     /// </remarks>
-    public bool AwaitsFormat => Membership.IsKnown && Membership.Level < OldestFormat;
+    public bool AwaitsFormat => Membership.IsKnown
+        && (Format < Versions.Oldest || (Membership.HasSeats && Format < Versions.Seventh && !_hasMetOlderNode));
 
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;
@@ -123,6 +129,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// </summary>
     public bool HasLeft => handOver.IsOver;
 
+    private int Format => FixedFormat ?? Membership.Level;
+
     public void Recover(IEvent stored)
     {
         if (stored is not ProposerCheckpoint reserved)
@@ -135,6 +143,14 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     /// <summary>An external failure detector, such as that of the cluster, reports that a node has failed.</summary>
     public void Suspect(TimeSpan now, NodeId node, Effects effects) => election.Suspect(now, node, effects);
+
+    /// <summary>Another node of the group runs an older version. See <see cref="AwaitsFormat"/>.</summary>
+    public void MeetOlderNode(Effects effects)
+    {
+        var hasAwaitedFormat = AwaitsFormat;
+        _hasMetOlderNode = true;
+        EndFormatWait(hasAwaitedFormat, effects);
+    }
 
     /// <summary>Hands over the leadership: to the wanted node, or to any because this node is about to stop.</summary>
     public void Leave(TimeSpan now, Effects effects, NodeId? wanted = null)
@@ -300,14 +316,19 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     private bool Votes => _isAdmitted && quorum.Members.Contains(self);
 
+    private void EndFormatWait(bool hasAwaited, Effects effects)
+    {
+        if (hasAwaited && !AwaitsFormat && proposer.IsEstablished)
+            _waiting.Redirect(self, effects);
+    }
+
     /// <summary>To sessions and clients, a new configuration is a change of leader.</summary>
     private void Reconfigure(TimeSpan now, Membership membership, Effects effects)
     {
         var hasJustBegun = Membership.IsKnown && !membership.Former.IsEmpty;
         var hasAwaitedFormat = AwaitsFormat;
         Membership = membership;
-        if (hasAwaitedFormat && !AwaitsFormat && proposer.IsEstablished)
-            _waiting.Redirect(self, effects);
+        EndFormatWait(hasAwaitedFormat, effects);
         Machines?.Membership = membership;
         proposer.Journals.Add(membership);
         if (!membership.Supersedes(quorum))
@@ -373,7 +394,6 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <remarks>
     /// A log of at most one entry has granted no lock, so <see cref="BeginEpoch"/> takes none away. A longer log has that entry already,
     /// unless it is from before 2.0. Groups on disks cannot use <see cref="Members.RaiseTokens"/>, which format 4 lacks.
-    /// A new group with seats stays in epoch 0. Otherwise the dump of an earlier one, restored over it, would lower the tokens.
     /// </remarks>
     private void RaiseTokens(Effects effects)
     {
@@ -487,7 +507,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 effects.Send(RoleAddress.Client(commands.Client), refusal);
             else if (!_guard.Admit(command, isOperators))
                 questions.Add(commands with { Commands = [command] }, proposer, effects);
-            else if (!requests.Propose(Machines?.Admit(now, command.AskedBy(isOperators)) ?? command.AskedBy(isOperators)))
+            else if (command.AskedBy(isOperators).InFormat(Format) is var entry && !requests.Propose(Machines?.Admit(now, entry) ?? entry))
                 break;
             taken++;
         }

@@ -30,8 +30,9 @@ internal partial class LockTable
 
     /// <summary>Whether an operator ends a lock delay with the token in the request.</summary>
     /// <param name="kept">The token of the lost grant.</param>
-    /// <param name="shown">The token in the operator's request.</param>
-    protected virtual bool MayEndDelay(FencingToken kept, FencingToken shown) => kept == shown;
+    /// <param name="request">The operator's request.</param>
+    protected virtual bool MayEndDelay(FencingToken kept, ForceRelease request) =>
+        kept == request.Token && request.Target != ForceTarget.Grant;
 
     /// <summary>Whether a lost lock is not granted for a while, as its holder requested.</summary>
     protected virtual bool HasLockDelay(TimeSpan delay) => delay > TimeSpan.Zero;

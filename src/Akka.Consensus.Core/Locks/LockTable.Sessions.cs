@@ -68,7 +68,9 @@ internal partial class LockTable : IRequestStateMachine
         else if (command is BeginEpoch begin)
             _lastNumber = Math.Max(_lastNumber, FencingToken.Of(begin.Epoch, begin.NumberAt(index)).Value);
         else if (command is RaiseTokens raise)
-            _lastNumber = Math.Max(_lastNumber, FencingToken.Of(new FencingToken(_lastNumber).Epoch, raise.Number).Value);
+            _lastNumber = Math.Max(_lastNumber, FencingToken.Of(LastToken.Epoch, raise.Number).Value);
+        else if (command is Reconfigure { RaisesTokens: true })
+            _lastNumber = Math.Max(_lastNumber, FencingToken.Of(BeginEpoch.Usual, LastToken.Number).Value);
         else
             throw new InvariantException($"a command of an unknown kind is in the log: {command.GetType().Name}");
     }

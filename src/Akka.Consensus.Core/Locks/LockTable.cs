@@ -106,7 +106,7 @@ internal partial class LockTable
 
     /// <summary>
     /// Takes a lock away from the owner that holds it with a token. The owner loses all its holds of this lock, the other locks that it got
-    /// in the same requests, and its place in every queue. If the owner has already lost the lock, this ends the lock delay.
+    /// in the same requests, and its place in every queue. Or it ends the lock delay: see <see cref="ForceRelease.Target"/>.
     /// </summary>
     /// <remarks>
     /// The owner's waiting requests are withdrawn too: its client may hang, which may be why the lock is taken away, and would then never
@@ -117,7 +117,8 @@ internal partial class LockTable
     {
         if (_store.Find(request.Name) is not { } named)
             return new NotHeld();
-        if (named.Holders.FirstOrDefault(h => h.At(named).Token == request.Token) is not { } found)
+        var found = named.Holders.FirstOrDefault(h => h.At(named).Token == request.Token);
+        if (found is null || request.Target == ForceTarget.Delay)
             return ForceEndDelay(index, named, request);
         var taken = named.Holders.Where(h => h.OwnerId == found.OwnerId).ToList();
         var waiting = _store.ClaimsOf(found.OwnerId).Where(c => !c.IsHeld && CancelsWaiterOnRevoke(c.Owner)).ToList();
@@ -234,7 +235,7 @@ internal partial class LockTable
 
     private Answer ForceEndDelay(LogIndex index, NamedLock named, ForceRelease request)
     {
-        List<LockDelay> meant = named.HasLockDelay ? [.. _delays.Of(named).Where(d => MayEndDelay(d.Token, request.Token))] : [];
+        List<LockDelay> meant = named.HasLockDelay ? [.. _delays.Of(named).Where(d => MayEndDelay(d.Token, request))] : [];
         foreach (var delay in meant)
             EndDelay(index, delay, request.By);
         return meant.Count > 0 ? new Released() : new NotHeld();

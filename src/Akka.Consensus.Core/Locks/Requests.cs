@@ -190,17 +190,35 @@ internal sealed record CancelAcquire(string Name, long Sequence) : LockRequest
     }
 }
 
-/// <summary>An operator takes a lock away from its holder.</summary>
+/// <summary>What a <see cref="ForceRelease"/> ends.</summary>
+internal enum ForceTarget
+{
+    /// <summary>The grant, or its lock delay if the grant is already lost. Entries before format 7 have only this.</summary>
+    GrantOrDelay,
+
+    /// <summary>Only the grant. So a second request for it cannot end the lock delay that the first has begun.</summary>
+    Grant,
+
+    /// <summary>Only the lock delay that follows the loss of the grant.</summary>
+    Delay,
+}
+
+/// <summary>An operator takes a lock away from its holder, or ends its lock delay.</summary>
 /// <param name="Name">The lock.</param>
 /// <param name="Token">The holder's token, so that a late command cannot take the lock from another holder.</param>
 /// <param name="By">The operator, for the history and for the holder.</param>
 internal sealed record ForceRelease(string Name, FencingToken Token, string By) : LockRequest
 {
-    public override int Size => base.Size + WireSize.Of(1, By);
+    public ForceTarget Target { get; init; }
 
-    public override bool IsBounded => base.IsBounded && IsShort(By) && Command.IsInRange(Token.Value);
+    public override int Size => base.Size + WireSize.Of(Target == ForceTarget.GrantOrDelay ? 1 : 2, By);
+
+    public override bool IsBounded => base.IsBounded && IsShort(By) && Command.IsInRange(Token.Value) && Enum.IsDefined(Target);
 
     public override bool IsForOperators => true;
+
+    public override Request InFormat(int format) =>
+        format < Members.Versions.Seventh ? this with { Target = ForceTarget.GrantOrDelay } : this;
 
     public override void AddTo(ref Fingerprint fingerprint)
     {
@@ -208,5 +226,7 @@ internal sealed record ForceRelease(string Name, FencingToken Token, string By) 
         fingerprint.Add(Name);
         fingerprint.Add(Token.Value);
         fingerprint.Add(By);
+        if (Target != ForceTarget.GrantOrDelay)
+            fingerprint.Add((int)Target);
     }
 }

@@ -7,6 +7,12 @@ namespace Akka.Consensus.Core.Members;
 /// <param name="IsStopSign">Whether the voters change. Then this is the last entry that the old voters choose (R2).</param>
 internal sealed record Reconfigure(Membership Next, bool IsStopSign) : Command
 {
+    /// <summary>
+    /// Whether the tokens move to <see cref="BeginEpoch.Usual"/>, unless they have reached it. Before format 7, a group with seats began in
+    /// epoch 0, below every group on disks.
+    /// </summary>
+    public bool RaisesTokens => Next is { HasSeats: true, Level: >= Versions.Seventh };
+
     public override int Size => WireSize.Nesting + WireSize.Of(1) + Next.Size;
 
     public override void AddTo(ref Fingerprint fingerprint)

@@ -26,11 +26,14 @@ internal static class Versions
     /// <summary>Adds the batches of Paxos Commit, stacked votes, and <see cref="Membership.HasSeats"/>.</summary>
     public const int Sixth = 6;
 
+    /// <summary>Adds <see cref="Locks.ForceRelease.Target"/>, and moves the tokens of a group with seats to the usual epoch.</summary>
+    public const int Seventh = 7;
+
     /// <summary>The oldest version that a running node may have, and the oldest format in which a leader takes commands.</summary>
     public const int Oldest = Fourth;
 
     /// <summary>The version of this build.</summary>
-    public const int Current = Sixth;
+    public const int Current = Seventh;
 
     /// <summary>Tells an operator that another node is too old to run beside this one.</summary>
     public const string PeerTooOld = "That node runs a version before 1.0, which cannot run beside this version. "

@@ -98,6 +98,9 @@ internal sealed record SessionRequest(SessionId Session, long Sequence, long Ack
 
     public override bool MayBeSlow() => Body.MayBeSlow();
 
+    public override Command InFormat(int format) =>
+        Body.InFormat(format) is var body && ReferenceEquals(body, Body) ? this : this with { Body = body };
+
     public override IMessage? FindRefusal() => Body.IsForOperators ? new NotPermitted(Session, Sequence) : null;
 
     public override void AddTo(ref Fingerprint fingerprint)

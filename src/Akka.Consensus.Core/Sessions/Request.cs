@@ -26,6 +26,9 @@ internal abstract record Request
     /// <summary>Whether only operators may send the request, because it takes something away from other clients.</summary>
     public virtual bool IsForOperators => false;
 
+    /// <inheritdoc cref="Command.InFormat"/>
+    public virtual Request InFormat(int format) => this;
+
     /// <inheritdoc cref="Command.MayBeSlow"/>
     public virtual bool MayBeSlow() => false;
 

@@ -111,7 +111,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             case SessionRequest request:
                 Execute(index, request, effects);
                 break;
-            case Reconfigure:
+            case Reconfigure { RaisesTokens: false }:
                 break;
             case BeginEpoch:
                 EndAll(index, command, effects);

@@ -19,7 +19,7 @@ internal sealed class Voters
         var quorum = Quorum.Majority([.. Nodes.Select(node => node.Id)]);
         foreach (var node in Nodes)
         {
-            var cores = new VoterCores(node.Id, quorum, settings.Consensus, settings.Machines, random);
+            var cores = new VoterCores(node.Id, quorum, settings.Consensus, settings.Machines, random, wallClock: null);
             var log = timeline.LogOf(node.Name);
             Add(Role.Acceptor, cores.NewAcceptor);
             Add(Role.Proposer, cores.NewProposer);

@@ -31,17 +31,7 @@ internal sealed class Group : UntypedActor
         _retirement = new Retirement(Context.System, consensus, Self, _log);
         var settings = consensus.Settings;
         var quorum = settings.StartsOutside ? Quorum.None : Quorum.Majority(settings.Members);
-        _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared)
-        {
-            HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-            ResetFloor = settings.IsForDevelopment
-                ? Core.Members.BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch)
-                : null,
-
-            // Development stays in epoch 0, so its tokens cannot lock a group on disks out of a fencing guard.
-            WallClock = settings.IsForDevelopment ? null : () => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch,
-            SerialFloor = settings.IsForDevelopment ? (long)(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMicroseconds : 0,
-        };
+        _cores = VoterCores.OfProcess(settings.NodeId, quorum, consensus);
         Supervise(Role.Acceptor, NewAcceptor);
         Supervise(Role.Learner, NewLearner);
         Supervise(Role.Proposer, NewProposer);

@@ -21,22 +21,35 @@ namespace Akka.Consensus.Actors;
 /// <param name="settings">The settings.</param>
 /// <param name="registered">The application's state machines.</param>
 /// <param name="random">Gives incarnations and seeds.</param>
+/// <param name="wallClock">See <see cref="LeaderRole.WallClock"/>.</param>
 internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings settings, IReadOnlyList<RegisteredStateMachine> registered,
-    Random random)
+    Random random, Func<TimeSpan>? wallClock)
 {
     private readonly GroupSettings _limits = settings.Limits;
 
     /// <inheritdoc cref="GroupSettings.HeapBytes"/>
-    public long HeapBytes { get; init; } = long.MaxValue;
+    private long HeapBytes { get; init; } = long.MaxValue;
 
     /// <summary>See <see cref="LeaderRole.ResetFloor"/>. Only the first proposer gets it.</summary>
-    public long? ResetFloor { private get; set; }
-
-    /// <inheritdoc cref="LeaderRole.WallClock"/>
-    public Func<TimeSpan>? WallClock { private get; init; }
+    private long? ResetFloor { get; set; }
 
     /// <inheritdoc cref="CoordinatorState.SerialFloor"/>
-    public long SerialFloor { private get; init; }
+    private long SerialFloor { get; init; }
+
+    /// <summary>The cores of a node of this process: its own, or that of a borrowed seat. Either may lead.</summary>
+    public static VoterCores OfProcess(NodeId self, Quorum quorum, Consensus consensus)
+    {
+        // Development stays in epoch 0, so its tokens cannot lock a real group out of a fencing guard.
+        var (settings, isForDevelopment) = (consensus.Settings, consensus.Settings.IsForDevelopment);
+        return new VoterCores(self, quorum, settings, consensus.StateMachines, Random.Shared, isForDevelopment ? null : UnixTime)
+        {
+            HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+            ResetFloor = isForDevelopment ? BeginEpoch.FloorAt(UnixTime()) : null,
+            SerialFloor = isForDevelopment ? (long)UnixTime().TotalMicroseconds : 0,
+        };
+
+        static TimeSpan UnixTime() => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch;
+    }
 
     public Acceptor NewAcceptor() => new(self, quorum, _limits, random.NextInt64()) { Migration = Format1Entry.Migrate };
 
@@ -52,7 +65,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             [new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(registered), machines],
             new HandOver(_limits), new ReadIndexQueue(_limits))
         {
-            WallClock = WallClock,
+            WallClock = wallClock,
         };
         (role.ResetFloor, ResetFloor) = (ResetFloor, null);
         var roster = new Roster(self, settings.Setup.NewBootstrap(self), _limits.ElectionTimeout)

@@ -107,20 +107,35 @@ public interface IReplicatedLocks
     /// <summary>
     /// Revokes a lock from the owner that holds it with this token. The handle becomes lost, and names who revoked it, as soon as the
     /// owner's process learns of it. Until then that process still considers the lock held, and only fencing tokens protect the resource.
-    /// If the lock was acquired with a <see cref="LockOptions.Delay"/>, it is not granted until the delay has passed. To cancel a delay,
-    /// call this with the token of the lost grant.
+    /// If the lock was acquired with a <see cref="LockOptions.Delay"/>, it is not granted until the delay has passed. Only
+    /// <see cref="EndDelayAsync"/> shortens that.
     /// </summary>
     /// <param name="name">The lock.</param>
-    /// <param name="token">The token of the holder, or of the loss that caused the delay: see <see cref="DescribeAsync"/>. A call that
-    /// arrives late does not affect a later holder.</param>
+    /// <param name="token">The token of the holder: see <see cref="DescribeAsync"/>. A call that arrives late does not affect a later
+    /// holder.</param>
     /// <param name="by">Who revokes the lock, for the holder and the event history: at most 1024 characters.</param>
     /// <param name="timeout">How long to wait for the answer; null for the configured <c>request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>False if the lock was neither held nor delayed with that token.</returns>
-    /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The lock may have been revoked. Look before you
-    /// call again: a second call with the same token cancels the delay.</exception>
+    /// <returns>False if the lock was not held with that token.</returns>
+    /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The lock may have been revoked. It is safe to call
+    /// again.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The token is negative, or larger than any token.</exception>
     Task<bool> ForceReleaseAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Ends the <see cref="LockOptions.Delay"/> of a lost grant, so that the next waiter gets the lock. If the former holder is still
+    /// working, only fencing tokens protect the resource.
+    /// </summary>
+    /// <param name="name">The lock.</param>
+    /// <param name="token">The token of the lost grant: see <see cref="DescribeAsync"/>.</param>
+    /// <param name="by">Who ends the delay, for the event history: at most 1024 characters.</param>
+    /// <param name="timeout">How long to wait for the answer; null for the configured <c>request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>False if no delay was in effect for that token.</returns>
+    /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The delay may have ended.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The token is negative, or larger than any token.</exception>
+    Task<bool> EndDelayAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default);
 
     /// <summary>

@@ -51,7 +51,7 @@ public sealed record LockDetails(string Name, int Permits, IReadOnlyList<ClaimSt
 }
 
 /// <summary>A loss whose delay keeps a lock unavailable: see <see cref="LockOptions.Delay"/>.</summary>
-/// <param name="Token">The token of the lost grant. <see cref="IReplicatedLocks.ForceReleaseAsync"/> with this token cancels the
+/// <param name="Token">The token of the lost grant. <see cref="IReplicatedLocks.EndDelayAsync"/> with this token ends the
 /// delay.</param>
 /// <param name="Client">The client that lost the lock.</param>
 /// <param name="Delay">The length of the delay, from the loss.</param>

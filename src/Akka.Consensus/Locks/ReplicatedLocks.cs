@@ -101,15 +101,11 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     /// <inheritdoc/>
     public Task<bool> ForceReleaseAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        LockNames.CheckQuestion(name, nameof(name));
-        CheckNumber(token.Value, nameof(token));
-        return Client.RevokeAsync(by, () => new ForceRelease(name, token, by),
-            limit => $"No response arrived {limit}. '{name}' may or may not have been force-released.",
-            timeout, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) => RevokeAsync(name, token, by, ForceTarget.Grant, timeout, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> EndDelayAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => RevokeAsync(name, token, by, ForceTarget.Delay, timeout, cancellationToken);
 
     /// <inheritdoc/>
     public Task<bool> EndSessionAsync(long session, string by, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
@@ -232,6 +228,18 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     {
         if (!Command.IsInRange(number))
             throw new ArgumentOutOfRangeException(name, number, "A token or session number must be between 0 and 2^60.");
+    }
+
+    private Task<bool> RevokeAsync(string name, FencingToken token, string by, ForceTarget target, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        LockNames.CheckQuestion(name, nameof(name));
+        CheckNumber(token.Value, nameof(token));
+        var doubt = target == ForceTarget.Delay ? $"The lock delay of '{name}' may or may not have ended."
+            : $"'{name}' may or may not have been force-released.";
+        return Client.RevokeAsync(by, () => new ForceRelease(name, token, by) { Target = target },
+            limit => $"No response arrived {limit}. {doubt}", timeout, cancellationToken);
     }
 
     private IActorRef StartBroker(ExtendedActorSystem system) => system.SystemActorOf(

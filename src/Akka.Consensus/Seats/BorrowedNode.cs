@@ -89,10 +89,7 @@ internal sealed class BorrowedNode : ISeatUser
 
     private void Serve(SeatStore store, OpenJournal journal)
     {
-        var cores = new VoterCores(Id, Quorum.None, _consensus.Settings, _consensus.StateMachines, Random.Shared)
-        {
-            HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-        };
+        var cores = VoterCores.OfProcess(Id, Quorum.None, _consensus);
         Dictionary<Role, Func<IRole>> roles = new()
         {
             [Role.Acceptor] = cores.NewAcceptor,

@@ -161,7 +161,7 @@ internal static class CommandMapping
                     proto.ReleaseNote = note;
                 break;
             case ForceRelease force:
-                proto.ForceRelease = new Proto.ForceRelease { Token = force.Token.Value, By = force.By };
+                proto.ForceRelease = new Proto.ForceRelease { Token = force.Token.Value, By = force.By, Target = (int)force.Target };
                 break;
             case EndSession end:
                 proto.EndSession = new Proto.EndSession { Session = end.Session.Value, By = end.By };
@@ -195,7 +195,10 @@ internal static class CommandMapping
                     IsLost = request.ReleaseIsLost,
                 },
             Proto.SessionRequest.BodyOneofCase.ForceRelease => new ForceRelease(request.Name, new FencingToken(request.ForceRelease.Token),
-                request.ForceRelease.By),
+                request.ForceRelease.By)
+            {
+                Target = (ForceTarget)request.ForceRelease.Target,
+            },
             Proto.SessionRequest.BodyOneofCase.EndSession =>
                 new EndSession(new SessionId(request.EndSession.Session), request.EndSession.By),
             Proto.SessionRequest.BodyOneofCase.CancelSequence => new CancelAcquire(request.Name, request.CancelSequence),

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
 using Xunit;
 using static Akka.Consensus.Core.Tests.Locks.TableOfLocks;
 
@@ -153,7 +154,22 @@ public sealed class LossSpec
         Assert.Contains(_locks.Table.Events, e => e is { Kind: LockEventKind.DelayEnded, Name: "x", Text: "ops" } && e.Token == token);
     }
 
-    [Fact(DisplayName = "A revoked lock should be delayed like any lost lock, and a second revocation should free it")]
+    [Fact]
+    public void A_grant_and_its_delay_should_each_end_only_by_their_own_request()
+    {
+        var token = _locks.Table.GrantOf(_locks.Hold(1, Whole() with { Delay = Minute }))!.Token;
+
+        Assert.IsType<NotHeld>(End(ForceTarget.Delay));
+        Assert.IsType<Released>(End(ForceTarget.Grant));
+        Assert.IsType<NotHeld>(End(ForceTarget.Grant));
+        Assert.Single(_locks.Table.Delays);
+        Assert.IsType<Released>(End(ForceTarget.Delay));
+        Assert.Empty(_locks.Table.Names);
+
+        Answer End(ForceTarget target) => _locks.Table.Revoke(_locks.Next(), new ForceRelease("x", token, "ops") { Target = target });
+    }
+
+    [Fact(DisplayName = "In an entry before format 7, a second revocation should end the delay that the first has begun")]
     public void An_operator_should_free_a_lock_by_saying_so_again()
     {
         var token = _locks.Table.GrantOf(_locks.Hold(1, Whole() with { Delay = Minute }))!.Token;

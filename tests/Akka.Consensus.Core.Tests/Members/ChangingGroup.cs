@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Tests.Leader;
@@ -34,6 +35,8 @@ internal sealed class ChangingGroup
         // The answers to the election must not count.
         _node.StandStill(TimeSpan.FromSeconds(2));
     }
+
+    public LeaderRole Leader => _node.Role;
 
     /// <summary>The leader's roster. The nodes have names if the constructor got a number of voters.</summary>
     public Roster Roster { get; }

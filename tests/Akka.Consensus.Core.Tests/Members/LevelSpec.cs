@@ -1,6 +1,9 @@
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Tests.Leader;
 using Xunit;
@@ -31,19 +34,21 @@ public sealed class LevelSpec
     [Theory]
     [InlineData(Versions.Fourth, false)]
     [InlineData(Versions.Fifth, true)]
+    [InlineData(Versions.Sixth, false)]
+    [InlineData(Versions.Sixth, true)]
     public void A_format_of_the_last_release_should_rise_once_voters_and_learners_are_upgraded(int level, bool hasSeats)
     {
-        var group = new ChangingGroup(At(level, "d"));
-        (int Voter, int? Learner)[] mixtures =
-            [(Versions.Fourth, Versions.Sixth), (Versions.Sixth, null), (Versions.Sixth, Versions.Fifth)];
+        var group = new ChangingGroup(At(level, "d") with { HasSeats = hasSeats }) { Voters = { ["c"] = level } };
+        group.Leader.MeetOlderNode(new Effects());
+        (int Voter, int? Learner)[] mixtures = [(level, Versions.Current), (Versions.Current, null), (Versions.Current, level)];
         foreach (var (voter, learner) in mixtures)
         {
             RunWith(voter, learner);
             Assert.Null(group.Proposed);
         }
 
-        RunWith(Versions.Sixth, Versions.Sixth);
-        Assert.Equal((Versions.Sixth, hasSeats), (group.Proposed?.Level, group.Proposed?.HasSeats));
+        RunWith(Versions.Current, Versions.Current);
+        Assert.Equal((Versions.Current, hasSeats), (group.Proposed?.Level, group.Proposed?.HasSeats));
 
         void RunWith(int voter, int? learner)
         {
@@ -68,17 +73,17 @@ public sealed class LevelSpec
         group.Run();
         Assert.Null(group.Proposed);
 
-        group.Greetings["d"] = hello with { Version = Versions.Sixth };
+        group.Greetings["d"] = hello with { Version = Versions.Current };
         group.Run();
-        Assert.Equal(Versions.Sixth, group.Proposed?.Level);
+        Assert.Equal(Versions.Current, group.Proposed?.Level);
     }
 
     [Theory]
-    [InlineData(Versions.Fourth, false)]
-    [InlineData(Versions.Sixth, true)]
+    [InlineData(Versions.Sixth, false)]
+    [InlineData(Versions.Current, true)]
     public void A_newcomer_should_be_added_only_if_it_supports_the_format(int version, bool isAdded)
     {
-        var group = new ChangingGroup(At(Versions.Sixth), voters: 3) { Others = { ["d"] = Report(version) } };
+        var group = new ChangingGroup(At(Versions.Current), voters: 3) { Others = { ["d"] = Report(version) } };
         group.Greetings["d"] = new Hello(3, IsMember: false, Founder: null, IsReply: false);
 
         group.Run();
@@ -126,6 +131,59 @@ public sealed class LevelSpec
         Assert.Equal(2 + Chain.Registered.Count, node.Role.Requests.Count);
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public void A_group_that_starts_from_a_dump_should_not_wait_for_its_stopped_members(bool hasSeats, bool rises)
+    {
+        var group = new ChangingGroup(At(Versions.Sixth, "d") with { HasSeats = hasSeats });
+        group.Voters.Remove("c");
+
+        group.Run(ticks: 20);
+        Assert.Null(group.Proposed);
+        group.Run();
+
+        Assert.Equal(rises ? Versions.Current : null, group.Proposed?.Level);
+    }
+
+    [Theory]
+    [InlineData("voter")]
+    [InlineData("learner")]
+    [InlineData("newcomer")]
+    public void A_leader_with_seats_should_take_commands_in_format_6_only_beside_an_older_node(string older)
+    {
+        var (settings, effects) = (new GroupSettings(), new Effects());
+        var node = LeaderAt(At(Versions.Sixth, "d") with { HasSeats = true });
+        var role = new AdministeredLeader(Self, settings, node.Role, new Reconfigurer(Self, node.Role, settings));
+
+        role.Receive(node.Now, RoleAddress.Proposer(new("b")), From(Versions.Current), effects);
+        Assert.Equal(new Unavailable(null), Assert.Single(node.Ask(LeaderRoleOfThree.Request(1))).Message);
+        role.Receive(node.Now, RoleAddress.Proposer(new("b")), From(Versions.Sixth), effects);
+
+        Assert.Contains(new Unavailable(Self), effects.Items.Select(effect => effect.Message));
+        Assert.Equal([LeaderRoleOfThree.Request(1)], Entries(node.Ask(LeaderRoleOfThree.Request(1))));
+
+        IMessage From(int version) => older switch
+        {
+            "voter" => new HeartbeatReply(Ballot.Zero, node.Ballot, IsContent: true) { Version = version },
+            "learner" => Report(version),
+            _ => new Hello(3, IsMember: false, Founder: null, IsReply: false) { Version = version },
+        };
+    }
+
+    [Theory]
+    [InlineData(Versions.Sixth, false)]
+    [InlineData(Versions.Seventh, true)]
+    public void A_force_release_should_keep_its_target_only_in_a_format_that_has_it(int level, bool keepsTarget)
+    {
+        var release = new ForceRelease("x", new FencingToken(1), "ops");
+        var asked = new SessionRequest(new SessionId(1), 1, 0, release with { Target = ForceTarget.Grant });
+
+        var entry = Assert.Single(Entries(LeaderAt(At(level)).Ask(asked)));
+
+        Assert.Equal(keepsTarget ? asked : asked with { Body = release }, entry);
+    }
+
     [Fact]
     public void A_node_that_is_older_than_the_level_should_not_be_added()
     {
@@ -133,6 +191,15 @@ public sealed class LevelSpec
 
         Assert.Contains($"format {Versions.Current}", group.Run(Change(voters: "d")), StringComparison.Ordinal);
         Assert.Null(group.Proposed);
+    }
+
+    private static LeaderRoleOfThree LeaderAt(Membership membership)
+    {
+        var node = new LeaderRoleOfThree();
+        node.Receive(RoleAddress.Acceptor(Self), new VotingStatus(IsAdmitted: true) { Membership = membership });
+        node.Establish();
+        node.Receive(RoleAddress.Learner(Self), new Applied(LogIndex.Zero, IsWhole: true, []));
+        return node;
     }
 
     private static MemberReport Report(int version) => new(Incarnation, LogIndex.Zero, IsMember: false) { Version = version };

@@ -103,6 +103,28 @@ public sealed class SeatedGroupSpec
     }
 
     [Theory]
+    [InlineData(Versions.Sixth, true, 0, 0)]
+    [InlineData(Versions.Seventh, false, 0, 0)]
+    [InlineData(Versions.Seventh, true, 0, 1)]
+    [InlineData(Versions.Seventh, true, 3, 3)]
+    public void Format_7_should_move_the_tokens_of_seats_to_the_usual_epoch(int level, bool hasSeats, int before, int after)
+    {
+        var (locks, effects) = (new LockTable(TableLimits.Standard), new Effects());
+        var table = new SessionTable(locks);
+        Command[] log =
+        [
+            new BeginEpoch(before) { Floor = 1000 }, new OpenSession(LeaderRoleOfThree.Client, 1, 10 * Second),
+            new Reconfigure(ChangingGroup.At(level) with { HasSeats = hasSeats }, IsStopSign: false),
+        ];
+
+        foreach (var (i, command) in log.Index())
+            table.Apply(new LogIndex(i + 1), command, effects);
+
+        Assert.Equal(FencingToken.Of(after, 1000), locks.LastToken);
+        Assert.NotNull(table.Find(new SessionId(2)));
+    }
+
+    [Theory]
     [InlineData(Versions.Fifth)]
     [InlineData(Versions.Sixth)]
     public void A_group_with_seats_should_take_only_nodes_with_seats(int level)

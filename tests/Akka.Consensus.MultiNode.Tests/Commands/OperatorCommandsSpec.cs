@@ -53,7 +53,13 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         var taken = await _cluster.RunAsync("release", "twice", "--force");
 
         Assert.Contains("lock delay", taken.Error, StringComparison.Ordinal);
-        Assert.Equal(0, (await _cluster.RunAsync("release", "twice", "--force")).ExitCode);
+        var again = await _cluster.RunAsync("release", "twice", "--force");
+        Assert.Equal((1, true), (again.ExitCode, again.Error.Contains("--end-delay", StringComparison.Ordinal)));
+        Assert.NotEmpty((await _cluster.Locks.DescribeAsync("twice", Patience)).KeptBack);
+
+        Assert.Equal(0, (await _cluster.RunAsync("release", "twice", "--force", "--end-delay")).ExitCode);
+        Assert.Empty((await _cluster.Locks.DescribeAsync("twice", Patience)).KeptBack);
+        Assert.Equal(1, (await _cluster.RunAsync("release", "twice", "--force", "--end-delay")).ExitCode);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class FormerStoreUpgradeSpec(PostgresServer server) : IClassFixtur
     [InlineData("plugin")]
     public async Task Each_voter_should_import_its_journal_without_losing_a_lock(string store)
     {
-        var release = await Releases.BuildCliAsync();
+        var release = await Releases.BuildCliAsync(Releases.WithFormerStores);
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => $"{Upgrading.Settings}\n{NewStore(store)}", program: release);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");

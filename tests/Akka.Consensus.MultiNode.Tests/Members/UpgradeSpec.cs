@@ -32,7 +32,7 @@ public sealed class UpgradeSpec
             await RunReleasedAsync(cluster, release, "health");
             await cluster.DoAsync($"leader transfer {node}");
             await cluster.EachVoterVotesAsync();
-            Assert.Contains($"Level: {Versions.Fourth}", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
+            Assert.Contains($"Level: {Versions.Sixth}", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
         }
 
         await cluster.RollAsync(load, "node-1", Tool.Executable);
@@ -46,7 +46,7 @@ public sealed class UpgradeSpec
         await cluster.StopAsync("node-1");
         cluster.Program = release;
         Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
-        Assert.Contains($"The group uses format {Versions.Sixth}", cluster.LogOf("node-1"), StringComparison.Ordinal);
+        Assert.Contains($"The group uses format {Versions.Current}", cluster.LogOf("node-1"), StringComparison.Ordinal);
         cluster.Program = Tool.Executable;
         await cluster.HealAsync();
         await cluster.EachVoterVotesAsync();

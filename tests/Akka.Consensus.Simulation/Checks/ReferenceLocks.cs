@@ -345,9 +345,10 @@ internal sealed class ReferenceLocks(TableLimits limits)
 
     private Said Revoke(ForceRelease force, Func<string, RequestId, FencingToken?> tokens)
     {
-        if (_lines.Holders(force.Name).FirstOrDefault(h => tokens(force.Name, h.Owner) == force.Token) is not { } found)
+        var found = _lines.Holders(force.Name).FirstOrDefault(h => tokens(force.Name, h.Owner) == force.Token);
+        if (found is null || force.Target == ForceTarget.Delay)
         {
-            if (!_lines.Free(force.Name, force.Token))
+            if (force.Target == ForceTarget.Grant || !_lines.Free(force.Name, force.Token))
                 return new NotHeld();
             Freed = force.Token;
             Serve();

@@ -25,7 +25,7 @@ internal sealed class Voter
                 new StateMachineInstaller(cluster.Deployment?.RegisteredOn(node) ?? []),
                 new Format2Supervisor(Id, settings, isOver: () => cluster.World.Schedule.Now >= cluster.Plan.ThirdFormatFrom),
             ]);
-            leader.OldestFormat = Versions.First;
+            leader.FixedFormat = Versions.Current;
             return leader;
         });
         Learner = cluster.Group.Add(node, RoleAddress.Learner(Id), () =>

@@ -198,8 +198,21 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.Equal([(held.Token, hold.Delay)], details.KeptBack.Select(k => (k.Token, k.Delay)));
         Assert.Contains((await First.ListEventsAsync(name: "kept back")).Events, e => e.Kind == LockEventKind.Lost);
         Assert.False(next.IsCompleted);
-        Assert.True(await First.ForceReleaseAsync("kept back", held.Token, "ops"));
+        Assert.True(await First.EndDelayAsync("kept back", held.Token, "ops"));
         await using var got = await next;
+    }
+
+    [Fact]
+    public async Task Two_force_releases_of_one_grant_should_leave_its_delay_in_effect()
+    {
+        await using var held = await First.Get("forced twice", new LockOptions { Delay = TimeSpan.FromDays(1) }).AcquireAsync();
+        Assert.False(await Second.EndDelayAsync("forced twice", held.Token, "early"));
+
+        var released = await Task.WhenAll(
+            First.ForceReleaseAsync("forced twice", held.Token, "ada"), Second.ForceReleaseAsync("forced twice", held.Token, "bob"));
+
+        Assert.Equal([false, true], released.Order());
+        Assert.Equal(held.Token, Assert.Single((await Second.DescribeAsync("forced twice")).KeptBack).Token);
     }
 
     [Fact(DisplayName = "An upgrade should inherit the maximum hold time, the delay and the value of the original request")]

@@ -118,6 +118,11 @@ public sealed class MembershipWireSpec
         Snapshot.Of(Index, new Fingerprint(1), MembershipCodec.ToBytes(Membership with { Level = 6, HasSeats = true })),
         new Hello(3, IsMember: false, Founder: null, IsReply: false) { Version = Versions.Sixth },
         new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, []) { Level = Versions.Sixth, HasSeats = true },
+        new Appended(Ballot, Index,
+        [
+            new Reconfigure(Membership with { Level = 7, HasSeats = true }, IsStopSign: false),
+            new SessionRequest(new SessionId(1), 2, 0, new ForceRelease("x", new FencingToken(3), "ops") { Target = ForceTarget.Delay }),
+        ], Index),
     ];
 
     [Fact]

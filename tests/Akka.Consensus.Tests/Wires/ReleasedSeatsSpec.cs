@@ -2,6 +2,8 @@ using System.IO.Compression;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Replication;
@@ -96,7 +98,9 @@ public sealed class ReleasedSeatsSpec : TestBed
 
     private static async Task AssertGroupAsync(Replica replica, string id, long earlyToken, long lateToken)
     {
-        Assert.InRange(await replica.TokenAsync(), lateToken + 1, long.MaxValue);
+        // The archive is like a restored dump. Even its first token must exceed those that an upgraded group has granted since.
+        var granted = FencingToken.Of(BeginEpoch.Usual, new FencingToken(lateToken).Number);
+        Assert.InRange(await replica.TokenAsync(), granted.Value + 1, long.MaxValue);
         Assert.Equal((id, true), (replica.Id, replica.Consensus.Peers.Identity.Membership.HasSeats));
         Assert.Equal(3, replica.Keeper.Read(holder => holder.View.Table.Seats.Length));
         Assert.Equal([("early", earlyToken), ("late", lateToken)],

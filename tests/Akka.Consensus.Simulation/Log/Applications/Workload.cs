@@ -115,7 +115,14 @@ internal sealed class Workload
         if (_random.Percent(15) && _cluster.Clients.LastOrDefault(c => c.IsUp && c.Session is not null) is { } victim)
             _client.Revoke(++_last, new EndSession(victim.Session!.Value, "operator"));
         else if (locks.TryGetValue(ResourceName(), out var state))
-            _client.Revoke(++_last, new ForceRelease(ResourceName(), _random.Pick(state.Holders).Token, "operator"));
+            ForceRelease(ResourceName(), _random.Pick(state.Holders).Token);
+    }
+
+    /// <summary>Asks for each target in turn, so that some requests come too early or too late for theirs.</summary>
+    private void ForceRelease(string name, FencingToken token)
+    {
+        ForceTarget[] targets = [ForceTarget.Grant, ForceTarget.GrantOrDelay, ForceTarget.Grant, ForceTarget.Delay];
+        _client.Revoke(++_last, new ForceRelease(name, token, "operator") { Target = targets[_last % targets.Length] });
     }
 
     private void Told(IOutcome outcome)

@@ -141,7 +141,7 @@ internal sealed class OwnersLeaveByThemselves(Watch watch) : LogChecker(watch)
         SessionRequest { Body: Release release } request =>
             request.Session == holder.Owner.Session && release.Sequence == holder.Owner.Sequence
             && step.Before.TryGetValue(release.Name, out var named) && named.Of(holder.Owner)?.Token == release.Token,
-        SessionRequest { Body: ForceRelease force } => step.Before.TryGetValue(force.Name, out var named)
+        SessionRequest { Body: ForceRelease { Target: not ForceTarget.Delay } force } => step.Before.TryGetValue(force.Name, out var named)
             && named.Holders.FirstOrDefault(h => h.Token == force.Token) is { Token.Value: > 0 } meant
             && named.Of(holder.Owner) is not null && meant.Owner.Session == holder.Owner.Session && meant.OwnerId == holder.OwnerId,
         SessionRequest { Body: EndSession end } => end.Session == holder.Owner.Session,
@@ -276,7 +276,7 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
             _lost.Remove(end.Token);
         }
 
-        if (step is { EndedDelay: not null, Command: SessionRequest { Body: ForceRelease force } })
+        if (step is { EndedDelay: not null, Command: SessionRequest { Body: ForceRelease { Target: not ForceTarget.Grant } force } })
             _lost.Remove(force.Token);
         RecordLosses(step);
         foreach (var (name, state) in step.After)

@@ -93,7 +93,18 @@ internal sealed class KeptBackLockFreedWithAnyToken : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool MayEndDelay(FencingToken kept, FencingToken shown) => true;
+        protected override bool MayEndDelay(FencingToken kept, ForceRelease request) => request.Target != ForceTarget.Grant;
+    }
+}
+
+/// <summary>A force-release that comes after the loss of its grant ends the lock delay.</summary>
+internal sealed class LateForceReleaseEndsTheDelay : LogCores
+{
+    public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
+
+    private sealed class Wrong(TableLimits limits) : LockTable(limits)
+    {
+        protected override bool MayEndDelay(FencingToken kept, ForceRelease request) => kept == request.Token;
     }
 }
 

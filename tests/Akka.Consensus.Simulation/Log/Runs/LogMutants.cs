@@ -85,6 +85,7 @@ internal static class LogMutants
         New("lost lock not kept back", new LostLockNotKeptBack(), 100, "L1"),
         New("delay of a lost lock ended at once", new DelayEndedAtOnce(), 100, "L11"),
         New("kept-back lock freed with any token", new KeptBackLockFreedWithAnyToken(), 200, "L11"),
+        New("late force-release ends the delay", new LateForceReleaseEndsTheDelay(), 200, "L11"),
         New("delay restarted by each leader", new DelayRestartedByEachLeader(), 100, Liveness.Rule(Departure.LostLock)),
         New("held too long, and given back as if in time", new PastMaxHoldReleasedAsIfInTime(), 200, "L11"),
         New("delay of a lost session ended at once", new DelayOfALostSessionEndedAtOnce(), 500, "L11"),
