@@ -1,10 +1,14 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Consensus.Transactions.Runtime;
 using Xunit;
+using Proto = Akka.Consensus.Serialization.Proto;
 
 namespace Akka.Consensus.Tests.Seats;
 
@@ -36,12 +40,25 @@ public sealed class SeatTokensSpec : SeatBed
         Array.ForEach(all, replica => replica.Keeper.Lose(new JournalException("The test ends this hold.")));
         await Task.WhenAll(all.Select(replica => replica.DisposeAsync().AsTask()));
         var floor = BeginEpoch.FloorAt(DateTime.UtcNow - DateTime.UnixEpoch);
+        var appended = new ConcurrentQueue<Appended>();
+        Faults.Observer = statement =>
+        {
+            if (statement is not InsertRows { Batch: var batch } || !batch.Stream.EndsWith("/default-acceptor", StringComparison.Ordinal))
+                return;
+            var events = batch.Rows.Select(row => MessageCodec.ReadEvent(Proto.Row.Parser.ParseFrom(row).Event.ToByteArray()));
+            events.OfType<Appended>().ToList().ForEach(appended.Enqueue);
+        };
 
-        // The replica's own node declines the leadership, which leaves it to the node on a borrowed seat.
+        // The replica's own node keeps declining the leadership, which leaves it to the node on a borrowed seat.
         var last = await StartAsync();
         await last.UntilVotersAsync(3);
-        await last.System.ActorSelection("/system/consensus").Ask<LeadershipHandedOver>(HandOverLeadership.Instance, Patience);
+        var ofBorrowed = appended.Where(row => row.Ballot.Node.Value != last.Id).SelectMany(row => row.Entries);
+        await UntilAsync(async () =>
+        {
+            await last.System.ActorSelection("/system/consensus").Ask<LeadershipHandedOver>(HandOverLeadership.Instance, Patience);
+            return ofBorrowed.Any();
+        });
 
-        Assert.InRange(new FencingToken(await last.TokenAsync()).Number, floor + 1, long.MaxValue);
+        Assert.Contains(ofBorrowed, entry => entry is RaiseTokens raise && raise.Floor >= floor);
     }
 }
