@@ -23,7 +23,14 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
     public override byte[] ToBinary(object obj)
     {
         var bytes = Write(obj, isChecked: true, out var loss);
-        return loss is null ? bytes : throw new SerializationException(loss);
+        if (loss is not null)
+            throw new SerializationException(loss);
+        if (DroppedMember.Of(obj) is not { } dropped)
+            return bytes;
+
+        // A node that only forwards a message, as a shard region does, must pass on the members of a later release too.
+        var isUnchanged = dropped.Source is { } source && WriteUnchecked(FromBinary(source, Manifest(obj))).AsSpan().SequenceEqual(bytes);
+        return isUnchanged ? dropped.Source! : throw new SerializationException(dropped.Problem);
     }
 
     public byte[] WriteUnchecked(object value) => Write(value, isChecked: false, out _);
@@ -39,7 +46,12 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
         var type = manifests.TypeOf(manifest);
         try
         {
-            return JsonSerializer.Deserialize(bytes, type, _json.Options) ?? throw new JsonException("The value is null.");
+            var value = _json.Read(bytes, type, out var dropped) ?? throw new JsonException("The value is null.");
+            if (dropped is null)
+                return value;
+            (dropped with { Source = [.. bytes] }).Mark(value);
+            PartialRead.Add(value);
+            return value;
         }
         catch (Exception failure)
         {

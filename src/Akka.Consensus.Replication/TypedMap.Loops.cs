@@ -87,7 +87,8 @@ public sealed partial class TypedMap<T>
                 await RetryAsync(WriteAsync, cancellationToken).ConfigureAwait(false);
         }
 
-        Task<WriteResult> WriteAsync() => PutEphemeralAsync(key, value, cancellationToken: cancellationToken);
+        // An announcement replaces that of the server's former process, which may have had a later release.
+        Task<WriteResult> WriteAsync() => map.PutEphemeralAsync(key, _serializer.Write(value), cancellationToken: cancellationToken);
     }
 
     private async Task<TResult> RetryAsync<TResult>(Func<Task<TResult>> call, CancellationToken cancellationToken)

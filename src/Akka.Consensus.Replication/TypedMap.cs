@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Replication;
 
@@ -9,6 +10,8 @@ namespace Akka.Consensus.Replication;
 /// </summary>
 /// <remarks>
 /// A write throws an <see cref="ArgumentException"/> and stores nothing if JSON would not read the value back as it is.
+/// A value with a member that <typeparamref name="T"/> lacks can be read. A write to its key then throws an
+/// <see cref="InvalidOperationException"/> in this process, unless <see cref="RetiredMembersAttribute"/> lists the member.
 /// If a value cannot be deserialized, a read or a watch throws the serializer's exception, with the map, the key and the version in its
 /// message. <see cref="Exception.Data"/> has them as <c>Map</c>, <c>Key</c> and <c>Version</c>. A mirror ignores the value instead.
 /// </remarks>
@@ -37,17 +40,21 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
 
     /// <inheritdoc cref="IReplicatedMap.PutAsync"/>
     public Task<long> PutAsync(string key, T value, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        map.PutAsync(key, _serializer.Write(value), timeout, cancellationToken);
+        WriteAsync(key, value, bytes => map.PutAsync(key, bytes, timeout, cancellationToken), timeout, cancellationToken);
 
     /// <inheritdoc cref="IReplicatedMap.CompareAndSetAsync"/>
     public Task<WriteResult> CompareAndSetAsync(string key, T value, long expected, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        map.CompareAndSetAsync(key, _serializer.Write(value), expected, timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => WriteAsync(key, value,
+            bytes => map.CompareAndSetAsync(key, bytes, expected, timeout, cancellationToken), timeout, cancellationToken);
 
     /// <inheritdoc cref="IReplicatedMap.TransactAsync"/>
     public Task<WriteResult> TransactAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<(string Key, T Value)> writes,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        map.TransactAsync(reads, Write(writes), timeout, cancellationToken);
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var written = Write(writes);
+        return ReplaceAsync(written.Select(write => write.Key), () => map.TransactAsync(reads, written, timeout, cancellationToken),
+            timeout, cancellationToken);
+    }
 
     /// <inheritdoc cref="IReplicatedMap.RemoveAsync"/>
     public Task<bool> RemoveAsync(string key, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
@@ -60,13 +67,19 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
     /// <inheritdoc cref="IReplicatedMap.TransactWithRemovalsAsync"/>
     public Task<WriteResult> TransactWithRemovalsAsync(IReadOnlyCollection<KeyVersion> reads,
         IReadOnlyCollection<(string Key, T Value)> writes, IReadOnlyCollection<string> removals, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        map.TransactWithRemovalsAsync(reads, Write(writes), removals, timeout, cancellationToken);
+        CancellationToken cancellationToken = default)
+    {
+        // A transaction that reads a key, removes it and writes another one moves the value.
+        var written = Write(writes);
+        var moved = written is [] ? [] : removals.Intersect(reads.Select(read => read.Key));
+        return ReplaceAsync(written.Select(write => write.Key).Concat(moved),
+            () => map.TransactWithRemovalsAsync(reads, written, removals, timeout, cancellationToken), timeout, cancellationToken);
+    }
 
     /// <inheritdoc cref="IReplicatedMap.PutEphemeralAsync"/>
     public Task<WriteResult> PutEphemeralAsync(string key, T value, long? expected = null, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        map.PutEphemeralAsync(key, _serializer.Write(value), expected, timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => WriteAsync(key, value,
+            bytes => map.PutEphemeralAsync(key, bytes, expected, timeout, cancellationToken), timeout, cancellationToken);
 
     /// <inheritdoc cref="IReplicatedMap.IncrementAsync"/>
     /// <remarks>It does not use the serializer. Use it in a map of integers in JSON, which reads the same text.</remarks>
@@ -91,6 +104,38 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
         CancellationToken cancellationToken = default) =>
         ReadAsync(map.WatchPrefixAsync(prefix, after, consistency, cancellationToken), cancellationToken);
 
+    private Task<TResult> WriteAsync<TResult>(string key, T value, Func<ReadOnlyMemory<byte>, Task<TResult>> write, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        var bytes = _serializer.Write(value);
+        return ReplaceAsync([key], () => write(bytes), timeout, cancellationToken);
+    }
+
+    /// <summary>
+    /// Runs a write, unless it would replace a value that this process has read in part. Nothing shows that a new object is a copy of
+    /// that value, so the key decides. The value may have been replaced since, so it is read again.
+    /// </summary>
+    private Task<TResult> ReplaceAsync<TResult>(IEnumerable<string> keys, Func<Task<TResult>> write, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        return _serializer is StateMachineJson && PartlyReadKeys<T>.Of(map) is { } partlyRead ? CheckAndWriteAsync() : write();
+
+        async Task<TResult> CheckAndWriteAsync()
+        {
+            foreach (var key in keys.Where(partlyRead.MayContain))
+            {
+                var (present, _) = await map.GetAsync(key, timeout: timeout, cancellationToken: cancellationToken).ConfigureAwait(false);
+                if (StateMachineJson.FindDropped<T>(present) is { } dropped)
+                {
+                    throw new InvalidOperationException(Printable.Text($"Nothing was written, because the key '{key}' in the map "
+                        + $"'{map.Name}' would lose data. {dropped.Problem} To discard the value, remove the key first."));
+                }
+            }
+
+            return await write().ConfigureAwait(false);
+        }
+    }
+
     private KeyValue[] Write(IEnumerable<(string Key, T Value)> writes) =>
         [.. writes.Select(w => new KeyValue(w.Key, _serializer.Write(w.Value)))];
 
@@ -101,7 +146,12 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
     {
         try
         {
-            return _serializer.Read<T>(entry.Value);
+            if (_serializer is not StateMachineJson)
+                return _serializer.Read<T>(entry.Value);
+            var value = StateMachineJson.Read<T>(entry.Value, out var dropped);
+            if (dropped is not null)
+                PartlyReadKeys<T>.Add(map, entry.Key);
+            return value;
         }
         catch (Exception failure) when (!ProcessFailure.Is(failure))
         {

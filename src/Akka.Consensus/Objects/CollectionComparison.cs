@@ -111,7 +111,8 @@ internal static class CollectionComparison
         return digest.ToHashCode();
     }
 
-    private static bool IsReadOnly(object collection, FieldInfo? field)
+    /// <summary>Whether a field declares a collection only as a read-only interface.</summary>
+    public static bool IsReadOnly(object collection, FieldInfo? field)
     {
         var declared = TypesIn(field?.FieldType ?? typeof(object)).Where(type => type.IsInstanceOfType(collection)).ToList();
         return declared.Count > 0 && declared.TrueForAll(type => Array.Exists(ReadOnlyViews, view => ObjectShape.Is(type, view)));

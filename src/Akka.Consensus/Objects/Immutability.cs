@@ -52,7 +52,7 @@ internal sealed class Immutability(Assembly ofRoot)
     // The fields of a struct change only with its place, which is a field of something else.
     private static bool IsFixed(FieldInfo field) => field.IsInitOnly || field.DeclaringType!.IsValueType;
 
-    private static IEnumerable<Type> Ancestry(Type? type) =>
+    public static IEnumerable<Type> Ancestry(Type? type) =>
         type is null || type == typeof(object) ? [] : Ancestry(type.BaseType).Prepend(type);
 
     private static IEnumerable<FieldInfo> FieldsOf(Type type) =>

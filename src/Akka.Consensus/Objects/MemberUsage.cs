@@ -16,7 +16,7 @@ namespace Akka.Consensus.Objects;
 /// </summary>
 internal sealed class MemberUsage
 {
-    private static readonly ConcurrentDictionary<Type, Member[]> Members = [];
+    private static readonly ConcurrentDictionary<(Type Type, ObjectComparison.Scope Scope), Member[]> Members = [];
     private static readonly ConcurrentDictionary<Type, string[][]> Retired = [];
 
     // A member is identified by its own name and that of its parent, because types may be renamed.
@@ -25,7 +25,8 @@ internal sealed class MemberUsage
 
     /// <param name="root">The operation.</param>
     /// <param name="fillsCaches">Whether to read all properties first, so that an empty cache does not look like dropped data.</param>
-    public MemberUsage(object? root, bool fillsCaches = false)
+    /// <param name="scope">Which members count. Hashes need the default.</param>
+    public MemberUsage(object? root, bool fillsCaches = false, ObjectComparison.Scope scope = ObjectComparison.Scope.Operation)
     {
         var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
         var pending = new Stack<(object? Value, (string Parent, string Name) Path, bool IsUsed, bool Fills)>();
@@ -39,8 +40,8 @@ internal sealed class MemberUsage
             foreach (var item in ItemsOf(value) ?? Array.Empty<object>())
                 pending.Push((item, path, isUsed && !Equals(item, item is ValueType ? ZeroOf(item.GetType()) : null), fills));
             MayKeepUnknownFields |= value is Google.Protobuf.IMessage;
-            var members = Members.GetOrAdd(value.GetType(), MembersOf);
-            foreach (var retired in Retired.GetOrAdd(value.GetType(), RetiredOf))
+            var members = Members.GetOrAdd((value.GetType(), scope), static key => MembersOf(key.Type, key.Scope));
+            foreach (var retired in Retired.GetOrAdd(value.GetType(), RetiredMembersAttribute.PathsOf))
                 _retired.Add((retired is [.., var parent, _] ? parent : path.Name, retired[^1]));
 
             // The content of a cache may have a cache of its own, and so on without end.
@@ -89,15 +90,21 @@ internal sealed class MemberUsage
     }
 
     /// <summary>Whether a member that the sender has used is missing here. If as many are in use, it was only renamed.</summary>
-    public bool Lacks(Value hashes)
+    public bool Lacks(Value hashes) => FindSurplus(hashes)?.Except(_uses.Keys.Select(HashOf)).Any() == true;
+
+    /// <summary>Whether the sender has used more members than are in use here, apart from the retired ones.</summary>
+    public bool UsesFewerThan(Value hashes) => FindSurplus(hashes) is not null;
+
+    /// <returns>The sender's members that are not retired; null unless they are more than those in use here.</returns>
+    private List<ushort>? FindSurplus(Value hashes)
     {
         var used = UsedHashes.Count;
         if (used >= hashes.Length / sizeof(ushort))
-            return false;
+            return null;
         var sent = Enumerable.Range(0, hashes.Length / sizeof(ushort))
             .Select(i => BinaryPrimitives.ReadUInt16LittleEndian(hashes.Bytes.Span[(i * sizeof(ushort))..]))
             .Except(_retired.Except(_uses.Keys).Select(HashOf)).ToList();
-        return used < sent.Count && sent.Except(_uses.Keys.Select(HashOf)).Any();
+        return used < sent.Count ? sent : null;
     }
 
     private static ushort HashOf((string Parent, string Name) path)
@@ -122,13 +129,13 @@ internal sealed class MemberUsage
     };
 
     // The fields of the runtime's and the serializers' own types change with their versions.
-    private static Member[] MembersOf(Type type)
+    private static Member[] MembersOf(Type type, ObjectComparison.Scope scope)
     {
         var shape = ObjectShape.Of(type);
         var isPair = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
         var fields = shape.ContentFields.Where(field => isPair || !IsOfLibrary(field.DeclaringType!))
             .Where(field => field.FieldType != typeof(Google.Protobuf.UnknownFieldSet))
-            .Where(field => !ObjectComparison.Skips(field, ObjectComparison.Scope.Operation)).ToList();
+            .Where(field => !ObjectComparison.Skips(field, scope)).ToList();
         if (shape.IsOpaque || type.IsEnum || fields.Count == 0)
             return [];
 
@@ -147,9 +154,6 @@ internal sealed class MemberUsage
         object? DeclaredDefaultOf(FieldInfo field) => Array.Find(parameters, p => p.HasDefaultValue
             && ObjectComparison.NameOf(field).Equals(p.Name, StringComparison.OrdinalIgnoreCase))?.DefaultValue;
     }
-
-    private static string[][] RetiredOf(Type type) =>
-        [.. type.GetCustomAttributes<RetiredMembersAttribute>().SelectMany(retired => retired.Names).Select(name => name.Split('.'))];
 
     public static bool IsOfLibrary(Type type) => type.Namespace?.Split('.')[0] is "System" or "Newtonsoft" or "Google";
 

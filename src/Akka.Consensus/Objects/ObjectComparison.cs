@@ -18,9 +18,21 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     private static readonly ConcurrentDictionary<(ObjectShape Shape, Scope Scope), FieldInfo[]> Compared = [];
     private static readonly ConcurrentDictionary<Type, bool> Immutable = [];
 
+    // The library does not reference these serializers, so it knows their attributes by name.
+    private static readonly string[] ExclusionsOfOtherSerializers =
+    [
+        "Newtonsoft.Json.JsonIgnoreAttribute", "System.Runtime.Serialization.IgnoreDataMemberAttribute", "ProtoBuf.ProtoIgnoreAttribute",
+        "MessagePack.IgnoreMemberAttribute", "MemoryPack.MemoryPackIgnoreAttribute",
+        "MongoDB.Bson.Serialization.Attributes.BsonIgnoreAttribute",
+    ];
+
     private readonly Stack<(object? Left, object? Right, FieldInfo? Field, object? Owner)> _pending = new();
     private readonly HashSet<Visit> _seen = [];
     private readonly Dictionary<object, object> _partners = new(ReferenceEqualityComparer.Instance);
+
+    // The objects that have become several, and those that one of their references can change.
+    private HashSet<object>? _split;
+    private HashSet<object>? _changeable;
 
     /// <summary>What counts as content.</summary>
     internal enum Scope
@@ -28,23 +40,31 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         /// <summary>The fields without [NonSerialized], the comparers of collections, and the kind of a DateTime.</summary>
         State,
 
-        /// <summary>As <see cref="State"/>, and two references to one object with setters must still lead to one object.</summary>
+        /// <summary>
+        /// As <see cref="State"/>, and two references to one object with setters must still lead to one object. So must those to one
+        /// mutable collection, unless each is declared as read-only.
+        /// </summary>
         StateWithSetters,
 
         /// <summary>As <see cref="State"/>, and two references to one mutable object must still lead to one object.</summary>
         MutableState,
 
-        /// <summary>As <see cref="StateWithSetters"/>, without the fields that an attribute excludes from serialization.</summary>
+        /// <summary>As <see cref="StateWithSetters"/>, without the fields that have [JsonIgnore] of System.Text.Json.</summary>
         MachineState,
 
-        /// <summary>The fields that are no events and that no attribute excludes, and comparers other than the default.</summary>
+        /// <summary>The fields that are no events and have no [JsonIgnore] of System.Text.Json, and non-default comparers.</summary>
+        JsonValue,
+
+        /// <summary>As <see cref="JsonValue"/>, without the fields that the attribute of another known serializer excludes.</summary>
         Value,
 
         /// <summary>The fields without an attribute that may exclude them. Stored hashes depend on it, so it must never change.</summary>
         Operation,
     }
 
-    private bool IsState => scope is not (Scope.Value or Scope.Operation);
+    private bool IsValue => scope is Scope.Value or Scope.JsonValue;
+
+    private bool IsState => !IsValue && scope != Scope.Operation;
 
     /// <returns>The name of a member that differs; null if there is none.</returns>
     public static string? FindDifference(object? left, object? right, Scope scope) =>
@@ -57,7 +77,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         comparison._pending.Push((value, copy, null, null));
         while (comparison._pending.TryPop(out var next))
         {
-            var isSplit = comparison.IsSplit(next.Left, next.Right);
+            var isSplit = comparison.IsSplit(next.Left, next.Right, next.Field);
             if (isSplit || !comparison.Matches(next.Left, next.Right, next.Field, next.Owner))
                 yield return new Mismatch(next.Left, next.Right, next.Field, isSplit) { Owner = next.Owner };
         }
@@ -73,13 +93,18 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     {
         if (ObjectShape.Of(field.FieldType).IsLazy || field.IsDefined(typeof(NonSerializedAttribute)))
             return true;
-        if (scope == Scope.Value && field.DeclaringType!.GetEvent(field.Name) is not null)
+        if (scope is Scope.Value or Scope.JsonValue && field.DeclaringType!.GetEvent(field.Name) is not null)
             return true;
-        return scope is Scope.MachineState or Scope.Value or Scope.Operation
-            && field.DeclaringType!.GetMember(NameOf(field)).Append(field).Any(member =>
-                member.CustomAttributes.Any(attribute => attribute.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal))
-                && (scope == Scope.Operation
-                    || member.GetCustomAttribute<JsonIgnoreAttribute>() is null or { Condition: JsonIgnoreCondition.Always }));
+        var members = field.DeclaringType!.GetMember(NameOf(field)).Append(field).ToList();
+        var attributes = members.SelectMany(member => member.CustomAttributes).Select(attribute => attribute.AttributeType);
+        var isIgnored = members.Exists(member => member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.Always);
+        return scope switch
+        {
+            Scope.MachineState or Scope.JsonValue => isIgnored,
+            Scope.Value => isIgnored || attributes.Any(attribute => ExclusionsOfOtherSerializers.Contains(attribute.FullName)),
+            Scope.Operation => attributes.Any(attribute => attribute.Name.Contains("Ignore", StringComparison.Ordinal)),
+            _ => false,
+        };
     }
 
     /// <summary>Whether its own Equals compares its content.</summary>
@@ -97,26 +122,37 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     };
 
     /// <summary>Whether one mutable object has become two, so that a change in place would reach only one of them.</summary>
-    private bool IsSplit(object? left, object? right) => left is not (null or ValueType or string) && HasIdentity(left)
-        && right is not null && !_partners.TryAdd(left, right) && _partners[left] != right && !ObjectCopy.IsImmutable(left)
-        && !(scope == Scope.MachineState && Immutable.GetOrAdd(left.GetType(), Immutability.Holds));
+    private bool IsSplit(object? left, object? right, FieldInfo? field)
+    {
+        if (left is null or ValueType or string || right is null || !HasIdentity(left))
+            return false;
+
+        // Records often share a list that none of them can change. One reference of a mutable type is enough, wherever it comes.
+        var isView = scope != Scope.MutableState && ObjectShape.Of(left.GetType()).IsCollection
+            && CollectionComparison.IsReadOnly(left, field);
+        if (!isView)
+            (_changeable ??= new(ReferenceEqualityComparer.Instance)).Add(left);
+        if (!_partners.TryAdd(left, right) && _partners[left] != right)
+            (_split ??= new(ReferenceEqualityComparer.Instance)).Add(left);
+        return _split?.Contains(left) == true && _changeable?.Contains(left) == true && !ObjectCopy.IsImmutable(left)
+            && !(scope == Scope.MachineState && Immutable.GetOrAdd(left.GetType(), Immutability.Holds));
+    }
 
     private bool HasIdentity(object value) => scope == Scope.MutableState
-        || (scope is Scope.StateWithSetters or Scope.MachineState
-            && ObjectShape.Of(value.GetType()) is { IsCollection: false, IsReadOnly: false });
+        || (scope is Scope.StateWithSetters or Scope.MachineState && ObjectShape.Of(value.GetType()).ChangesInPlace);
 
     /// <summary>Compares two objects, and queues their parts.</summary>
     private bool Matches(object? left, object? right, FieldInfo? field, object? owner)
     {
         if (left is null || right is null || ReferenceEquals(left, right))
-            return ReferenceEquals(left, right) || (scope == Scope.Value && left is JsonElement { ValueKind: JsonValueKind.Null });
+            return ReferenceEquals(left, right) || (IsValue && left is JsonElement { ValueKind: JsonValueKind.Null });
         (left, right) = (CollectionComparison.Unwrap(left), CollectionComparison.Unwrap(right));
         var (type, shape) = (left.GetType(), ObjectShape.Of(left.GetType()));
         if (IsState && left is DateTime time && right is DateTime otherTime && time.Kind != otherTime.Kind)
             return false;
         if (IsScalar(left))
             return left.Equals(right);
-        if (scope is Scope.MachineState or Scope.Value && AsJson(left) is { } json)
+        if ((IsValue || scope == Scope.MachineState) && AsJson(left) is { } json)
             return AsJson(right) is { } otherJson && JsonElement.DeepEquals(json, otherJson);
         if (left is ReadOnlyMemory<byte> memory && right is ReadOnlyMemory<byte> otherMemory)
             return memory.Span.SequenceEqual(otherMemory.Span);
@@ -166,7 +202,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         var areMaps = left is IDictionary && right is IDictionary;
         var (keys, otherKeys) = (KeysOf(left), KeysOf(right));
         if (keys.Count != otherKeys.Count || (IsState && !CollectionComparison.BehaveAlike(left, right, field))
-            || (scope == Scope.Value && !CollectionComparison.KeepsComparer(left, right, field)))
+            || (IsValue && !CollectionComparison.KeepsComparer(left, right, field)))
             return false;
         var isOrdered = ObjectShape.Of(left.GetType()).IsOrdered || ObjectShape.Is(left.GetType(), typeof(ArraySegment<>))
             || (IsState && CollectionComparison.IsSorted(left));

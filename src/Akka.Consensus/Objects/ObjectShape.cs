@@ -88,6 +88,9 @@ internal sealed class ObjectShape
     /// <summary>Whether its own fields never change.</summary>
     public bool IsReadOnly { get; }
 
+    /// <summary>Whether it has setters, or is a mutable collection. The fields of a query only hold its position.</summary>
+    public bool ChangesInPlace => !IsReadOnly && !(IsCollection && IsQuery);
+
     /// <summary>In a node of an immutable collection: the field that is false while a builder may still change the node.</summary>
     public FieldInfo? FrozenFlag { get; }
 

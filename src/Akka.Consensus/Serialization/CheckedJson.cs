@@ -8,7 +8,7 @@ using Akka.Consensus.Objects;
 
 namespace Akka.Consensus.Serialization;
 
-/// <summary>Writes the application's values with System.Text.Json, and finds what they would lose. Thread-safe.</summary>
+/// <summary>Writes and reads the application's values with System.Text.Json, and finds what they lose. Thread-safe.</summary>
 /// <remarks>
 /// Reading back costs several times as much as writing. So it is done only if the type cannot decide, or if the writer has met something
 /// that no declaration shows.
@@ -19,12 +19,13 @@ internal sealed class CheckedJson
     [ThreadStatic]
     private static int _doubts;
 
-    // While a state is written: its objects with setters.
+    // While a state is written: its objects that can change in place.
     [ThreadStatic]
     private static HashSet<object>? _written;
 
     private readonly ConcurrentDictionary<Type, JsonTypeCheck> _types = [];
     private readonly JsonConverter[] _lossless;
+    private readonly JsonLayout.Cache _layouts;
 
     /// <param name="options">The options.</param>
     /// <param name="lossless">The converters of this library. Those in the options keep their precedence.</param>
@@ -36,6 +37,7 @@ internal sealed class CheckedJson
         foreach (var converter in lossless)
             Options.Converters.Add(converter);
         Options.MakeReadOnly();
+        _layouts = new(Options);
     }
 
     public JsonSerializerOptions Options { get; }
@@ -68,24 +70,47 @@ internal sealed class CheckedJson
         }
     }
 
+    /// <summary>Reads a value. A name may differ in case from that of its member, as when a person has typed it.</summary>
+    /// <param name="json">The JSON.</param>
+    /// <param name="dropped">Null unless the value lacks a member of the JSON. Such a value must not be stored.</param>
+    public T? Read<T>(ReadOnlySpan<byte> json, out DroppedMember? dropped) => (T?)Read(json, typeof(T), out dropped);
+
+    /// <inheritdoc cref="Read{T}"/>
+    public object? Read(ReadOnlySpan<byte> json, Type type, out DroppedMember? dropped)
+    {
+        var scan = new JsonScan(json, _layouts.Of(type));
+        dropped = scan.Dropped;
+        return JsonSerializer.Deserialize(scan.Respell(), type, Options);
+    }
+
+    /// <summary>What <see cref="Read{T}"/> would drop; null for nothing, and for invalid JSON.</summary>
+    public DroppedMember? FindDropped<T>(ReadOnlySpan<byte> json) => new JsonScan(json, _layouts.Of(typeof(T))).Dropped;
+
     private static void Watch(JsonTypeInfo info)
     {
         var declared = info.Type;
-        if (info.Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Union || declared.IsValueType || declared.IsArray)
+        if (info.Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Union || declared.IsValueType)
             return;
-        var hasSetters = !ObjectShape.Of(declared).IsReadOnly;
-        if (info.Kind != JsonTypeInfoKind.Object)
-            info.OnSerializing += value => _doubts += CollectionComparison.IsPlain(value, declared, isState: _written is not null) ? 0 : 1;
-        else if (hasSetters || !declared.IsSealed)
-            info.OnSerializing += value => _doubts += value.GetType() != declared || (hasSetters && _written?.Add(value) == false) ? 1 : 0;
+        if (declared.IsArray)
+            info.OnSerializing += value => _doubts += IsRepeated(value) ? 1 : 0;
+        else if (info.Kind != JsonTypeInfoKind.Object)
+            info.OnSerializing += value => _doubts += IsRepeated(value) || !IsPlain(value) ? 1 : 0;
+        else if (!ObjectShape.Of(declared).IsReadOnly || !declared.IsSealed)
+            info.OnSerializing += value => _doubts += value.GetType() != declared || IsRepeated(value) ? 1 : 0;
+
+        bool IsPlain(object collection) => CollectionComparison.IsPlain(collection, declared, isState: _written is not null);
     }
+
+    private static bool IsRepeated(object value) =>
+        _written is not null && value is not Array { Length: 0 } && ObjectShape.Of(value.GetType()).ChangesInPlace && !_written.Add(value);
 
     private byte[] Write<T>(T value, Type type, bool isState, out string? loss)
     {
         var (check, doubts) = (CheckOf(type), _doubts);
         var bytes = JsonSerializer.SerializeToUtf8Bytes(value, Options);
         var problem = check.Problem;
-        if (problem is null && (check.IsUndecided || _doubts != doubts || bytes.AsSpan().IndexOf(Replacement) >= 0))
+        var isUndecided = check.IsUndecided || (isState && check.HasBytes);
+        if (problem is null && (isUndecided || _doubts != doubts || bytes.AsSpan().IndexOf(Replacement) >= 0))
             problem = Compare(value, type, isState, bytes);
         loss = ReadBack.Describe(type, problem);
         return bytes;
@@ -101,7 +126,8 @@ internal sealed class CheckedJson
             // The box gives the comparison the declared type of the state.
             return isState
                 ? ReadBack.FindLoss(new StrongBox<T>(value), new StrongBox<T>((T)copy!), again: null, ObjectComparison.Scope.MachineState)
-                : ApplicationCode.TryGet(() => ReadBack.FindLoss(value, copy, check.HasConverter ? again : null, unread: check.Unread));
+                : ApplicationCode.TryGet(() =>
+                    ReadBack.FindLoss(value, copy, check.HasConverter ? again : null, ObjectComparison.Scope.JsonValue, check.Unread));
         }
         catch (Exception unreadable) when (!ProcessFailure.Is(unreadable))
         {

@@ -56,6 +56,9 @@ internal sealed class JsonTypeCheck
     /// <summary>Whether a converter of the application takes part, which may round a value on purpose.</summary>
     public bool HasConverter { get; private set; }
 
+    /// <summary>Whether it has arrays of bytes. The writer has no callback for them, so it cannot see that one is shared.</summary>
+    public bool HasBytes => _seen.Contains(typeof(byte[]));
+
     /// <summary>The public fields and automatic properties that the serializer does not set.</summary>
     public HashSet<FieldInfo> Unread { get; } = [];
 

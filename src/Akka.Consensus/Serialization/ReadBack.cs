@@ -42,9 +42,9 @@ internal static class ReadBack
         if (again is null || copy is null)
             return DescribeDifference(lasting[0]);
         var lost = lasting.Find(mismatch => mismatch.Field is { } field && unread?.Contains(field) == true)?.Member
-            ?? new MemberUsage(value).FindDroppedIn(new MemberUsage(copy, fillsCaches: true));
+            ?? new MemberUsage(value, scope: scope).FindDroppedIn(new MemberUsage(copy, fillsCaches: true, scope));
         if (lost is null)
-            return FindLoss(copy, again(copy), again: null);
+            return FindLoss(copy, again(copy), again: null, scope);
         var reset = lasting.Find(mismatch => IsReset(mismatch) && NameOf(mismatch.Field!) == lost.Split('.')[^1]);
         return reset is null ? DescribeLost(lost) : DescribeDifference(reset);
     }
@@ -83,6 +83,8 @@ internal static class ReadBack
 
     private static string? FindChangedMeaning(Mismatch mismatch) => mismatch switch
     {
+        { IsSplit: true, Part: IEnumerable } => $"JSON does not keep {mismatch.Member}. Give each reference its own copy of the "
+            + "collection, or declare all of them as immutable or read-only collections.",
         { IsSplit: true } => $"JSON does not keep {mismatch.Member}. Refer to the object by an id, or replace its setters with init.",
         { Part: not (null or JsonElement or JsonNode), Copy: JsonElement or JsonNode } =>
             $"The {mismatch.Part.GetType().Name} in {mismatch.Member} is read back as raw JSON. Declare its exact type, or JsonElement.",

@@ -30,14 +30,42 @@ internal sealed class StateMachineJson : IStateMachineSerializer
     // No JSON begins like this, so a client of any release throws.
     private static ReadOnlySpan<byte> LossMark => "!"u8;
 
-    /// <exception cref="ArgumentException">The value would not be read back as it is.</exception>
+    /// <exception cref="ArgumentException">The value would not be read back as it is, or was itself read in part.</exception>
     public ReadOnlyMemory<byte> Write<T>(T value)
     {
+        if (DroppedMember.Of(value) is { } dropped)
+            throw new ArgumentException(dropped.Problem);
         var written = Json.Write(value, out var loss);
         return loss is null ? written : throw new ArgumentException(loss);
     }
 
-    public T Read<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Json.Options)!;
+    public T Read<T>(ReadOnlyMemory<byte> bytes) => Read<T>(bytes, out _);
+
+    /// <summary>Deserializes a value that is shown to the application, and may have members of a later release.</summary>
+    public static T Read<T>(ReadOnlyMemory<byte> bytes, out DroppedMember? dropped)
+    {
+        var value = Json.Read<T>(bytes.Span, out dropped);
+        if (dropped is not null && value is not null)
+            dropped.Mark(value);
+        return value!;
+    }
+
+    /// <summary>
+    /// Deserializes a command. A replay must repeat what a voter of any release did with it. So a member that the type lacks, or spells
+    /// in another case, is skipped. A state machine's version keeps new members from the voters that lack them.
+    /// </summary>
+    public static T ReadCommand<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Json.Options)!;
+
+    /// <summary>Deserializes a saved state. The next snapshot replaces it, so it must be read whole.</summary>
+    /// <exception cref="InvalidOperationException">The type lacks one of its members.</exception>
+    public static T Restore<T>(ReadOnlyMemory<byte> saved)
+    {
+        var state = Json.Read<T>(saved.Span, out var dropped);
+        return dropped is null ? state! : throw new InvalidOperationException(dropped.Problem);
+    }
+
+    /// <inheritdoc cref="CheckedJson.FindDropped"/>
+    public static DroppedMember? FindDropped<T>(ReadOnlyMemory<byte> bytes) => Json.FindDropped<T>(bytes.Span);
 
     /// <inheritdoc cref="CheckedJson.FindProblem"/>
     public static string? FindProblem<T>() => Json.FindProblem(typeof(T));

@@ -35,7 +35,7 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
 
     ReadOnlyMemory<byte> IReplicatedStateMachine.Apply(ReadOnlyMemory<byte> command)
     {
-        var read = _serializer.Read<TCommand>(command);
+        var read = Read(command);
         _revertible ??= IsImmutable ? null : new(_state);
         ReadOnlyMemory<byte> written;
         try
@@ -52,12 +52,12 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
         return written;
     }
 
-    ReadOnlyMemory<byte> IReplicatedStateMachine.Query(ReadOnlyMemory<byte> query) =>
-        Run(Protect(_state), _serializer.Read<TCommand>(query)).Answer;
+    ReadOnlyMemory<byte> IReplicatedStateMachine.Query(ReadOnlyMemory<byte> query) => Run(Protect(_state), Read(query)).Answer;
 
     ReadOnlyMemory<byte> IReplicatedStateMachine.Save() => Save(_state);
 
-    void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => (_state, _revertible) = (_serializer.Read<TState>(saved), null);
+    void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => (_state, _revertible) =
+        (_serializer is StateMachineJson ? StateMachineJson.Restore<TState>(saved) : _serializer.Read<TState>(saved), null);
 
     Func<SavedState> ISelfFreezing.Freeze()
     {
@@ -72,6 +72,9 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
     }
 
     private static TState Protect(TState state) => IsImmutable ? state : ObjectCopy.Of(state);
+
+    private TCommand Read(ReadOnlyMemory<byte> command) =>
+        _serializer is StateMachineJson ? StateMachineJson.ReadCommand<TCommand>(command) : _serializer.Read<TCommand>(command);
 
     private (TState State, ReadOnlyMemory<byte> Answer) Run(TState state, TCommand command)
     {
@@ -92,7 +95,7 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
         {
             var present = versioned?.VersionInEffect ?? 0;
             versioned?.VersionInEffect = version;
-            var next = Apply(state, _serializer.Read<TCommand>(command)).State;
+            var next = Apply(state, Read(command)).State;
             versioned?.VersionInEffect = present;
             return next;
         };

@@ -156,6 +156,31 @@ public sealed partial class CheckedJsonSpec
     }
 
     [Fact]
+    public void A_state_should_share_a_collection_only_if_no_reference_can_change_it()
+    {
+        var (list, array, bytes) = (new List<int> { 1 }, new[] { 1 }, new byte[] { 1 });
+        IReadOnlyList<int> view = list;
+        Action[] changeable =
+        [
+            () => Save(new Dictionary<string, List<int>> { ["guest"] = list, ["ada"] = list }), () => Save((array, array)),
+            () => Save((bytes, bytes)), () => Save((view, view, list)), () => Save((list, view, view)),
+        ];
+
+        Assert.All(changeable, save => Assert.Matches("identity.* own copy", Assert.Throws<InvalidOperationException>(save).Message));
+        Assert.Equal("[[1],[1]]"u8.ToArray(), Save(new List<IReadOnlyList<int>> { view, view }).ToArray());
+        Assert.Equal("[[],[]]"u8.ToArray(), Save(new int[][] { [], [] }).ToArray());
+    }
+
+    [Fact]
+    public void Another_serializer_should_exempt_only_what_a_known_attribute_excludes()
+    {
+        var (noted, excluded) = (new Noted { Count = 1 }, new Noted { Cache = 1 });
+
+        Assert.Matches("Count is lost", ReadBack.FindLoss(noted, new Noted(), again: read => read));
+        Assert.Null(ReadBack.FindLoss(excluded, new Noted(), again: read => read));
+    }
+
+    [Fact]
     public void A_large_state_should_be_checked_at_each_save()
     {
         IReplicatedStateMachine machine = new Hiding();
@@ -210,6 +235,15 @@ public sealed partial class CheckedJsonSpec
     private sealed class Currency(string code)
     {
         public string Code { get; private set; } = code;
+    }
+
+    private sealed class Noted
+    {
+        [AuditIgnore]
+        public int Count { get; init; }
+
+        [Newtonsoft.Json.JsonIgnore]
+        public int Cache { get; init; }
     }
 
     private sealed record Titled

@@ -81,6 +81,7 @@ internal static class DrawnValues
     [
         (Drawn.Of(new Price(12.5m)), "struct Price .* read back empty", true),
         (Drawn.Of(new Progress().At(1)), "Progress.Offset is lost", true),
+        (Drawn.Of(new Audited().At(1)), "Audited.Offset is lost", true),
         (Drawn.Of(new Route { Stops = { "mill" } }), "Route.Stops is lost", true),
         (Drawn.Of(new Stack<int>([1, 2])), "reverse order|is lost", false),
         (Drawn.Of<IComparable>(1), "abstract type IComparable", true),
@@ -254,6 +255,19 @@ internal static class DrawnValues
         public long Offset { get; private set; }
 
         public Progress At(long offset) => new() { Offset = Offset + offset };
+    }
+
+    [AttributeUsage(AttributeTargets.Property)]
+    public sealed class AuditIgnoreAttribute : Attribute;
+
+    public sealed class Audited
+    {
+        [AuditIgnore]
+        [System.Xml.Serialization.XmlIgnore]
+        [Newtonsoft.Json.JsonIgnore]
+        public long Offset { get; private set; }
+
+        public Audited At(long offset) => new() { Offset = Offset + offset };
     }
 
     public sealed class Route

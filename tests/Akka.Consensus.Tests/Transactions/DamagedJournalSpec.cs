@@ -19,7 +19,7 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
 
         await StartAsync(Sum);
 
-        Assert.Equal(5, await BalanceAsync());
+        await AssertShowsNoStateAsync();
         Assert.Matches("lacks the events 2 to 2", Problem);
     }
 
@@ -31,11 +31,11 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
         await StoreAsync(Change(1), Change(2), Change(4));
         Node.Execute($"UPDATE journal SET persistence_id = 'aside-{Id}' WHERE persistence_id = '{Id}' AND sequence_number = 2");
         await StartAsync(Sum);
-        await BalanceAsync();
+        await AssertShowsNoStateAsync();
         if (afterAnotherReport)
         {
             var other = System.ActorOf(Sum.PropsOf(Id));
-            await other.Ask<long>("balance", Patience);
+            await AssertShowsNoStateAsync(other);
             await Node.CrashAsync(other);
         }
 
@@ -54,7 +54,7 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
 
         await StartAsync(Sum);
 
-        await BalanceAsync();
+        await AssertShowsNoStateAsync();
         Assert.Matches("commit of transaction lost, but not the vote", Problem);
     }
 

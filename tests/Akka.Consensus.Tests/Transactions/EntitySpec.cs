@@ -48,6 +48,9 @@ public abstract class EntitySpec(TransactionNode node) : IClassFixture<Transacti
 
     private protected Task<long> BalanceAsync() => Actor.Ask<long>("balance", Patience);
 
+    private protected async Task AssertShowsNoStateAsync(IActorRef? actor = null) => Assert.Matches("cannot read its state",
+        (await Assert.ThrowsAsync<InvalidOperationException>(() => (actor ?? Actor).Ask<long>("balance", Patience))).Message);
+
     private protected Task<string> ChangeAsync(long amount) => Actor.Ask<string>(new Move("change", amount), Patience);
 
     private protected async Task AssertHealthyAsync<T>(Rules<T> rules, long balance)

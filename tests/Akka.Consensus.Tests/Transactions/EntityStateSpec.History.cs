@@ -18,7 +18,7 @@ public sealed partial class EntityStateSpec
             await StoreSnapshotAsync(1, new PayIn("", 60));
 
         await StartAsync(Sum);
-        await (hasSnapshot ? AssertStopsAsync(remedy) : BalanceAsync());
+        await (hasSnapshot ? AssertStopsAsync(remedy) : AssertShowsNoStateAsync());
         Assert.Matches(remedy, Problem);
 
         await AssertHealthyAsync(Converted, 100);
@@ -51,7 +51,7 @@ public sealed partial class EntityStateSpec
         await StartAsync(Sum);
 
         Assert.Matches("Override ApplyFormerEvent", await ChangeAsync(1));
-        Assert.Equal(5, await BalanceAsync());
+        await AssertShowsNoStateAsync();
         await AssertHealthyAsync(Converted, 105);
     }
 
@@ -69,7 +69,7 @@ public sealed partial class EntityStateSpec
 
         DeleteFirstEvent();
         await StartAsync(Lossy);
-        Assert.Equal(2, await BalanceAsync());
+        await AssertShowsNoStateAsync();
         Assert.Matches("may have lost data.*accept-missing-events", await ChangeAsync(1));
     }
 
@@ -81,7 +81,7 @@ public sealed partial class EntityStateSpec
 
         await StartAsync(Sum);
 
-        Assert.Equal(80, await BalanceAsync());
+        await AssertShowsNoStateAsync();
         Assert.Matches("delete its snapshots.*accept-missing-events", await ChangeAsync(1));
         Node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}'");
         await AssertHealthyAsync(Sum, 40);

@@ -46,7 +46,7 @@ public sealed class HarmlessGapsSpec(TransactionNode node) : EntitySpec(node)
 
         await RestartAsync<RetiringCounter>();
 
-        await BalanceAsync();
+        await AssertShowsNoStateAsync();
         Assert.Matches("refuses transactions and commands", Problem);
     }
 

@@ -166,7 +166,7 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
 
         Run((entity, _) => entity.Persist("opened", _ => { }));
 
-        await BalanceAsync();
+        await AssertShowsNoStateAsync();
         Assert.Matches("Override ApplyFormerEvent", Problem);
         await StartAsync(Sum);
         Assert.Matches("Override ApplyFormerEvent", await ChangeAsync(2));

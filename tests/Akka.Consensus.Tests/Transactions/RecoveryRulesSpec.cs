@@ -123,13 +123,26 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
     }
 
     [Fact]
-    public async Task A_record_that_appears_twice_should_not_prevent_a_snapshot()
+    public async Task A_record_with_a_read_only_list_that_appears_twice_should_not_prevent_a_snapshot()
     {
-        await StartAsync(OrdersWith(changesInPlace: false));
+        var rules = new Rules<Receipt[]>([],
+            (state, move) => [.. state, .. Enumerable.Repeat(new Receipt(new List<long> { move.Amount }), 2)],
+            state => state.Sum(receipt => receipt.Amounts.Sum()));
+        await StartAsync(rules);
 
         await FillSnapshotAsync();
 
-        await AssertHealthyAsync(OrdersWith(changesInPlace: false), 10);
+        await AssertHealthyAsync(rules, 20);
+    }
+
+    [Fact]
+    public async Task A_shared_mutable_list_should_prevent_a_snapshot_before_its_first_change()
+    {
+        await StartAsync(OrdersWith(changesInPlace: false));
+
+        await ChangeRepeatedlyAsync(21);
+
+        Assert.Matches("identity of an object.*MayChangeStateInPlace", Problem);
     }
 
     [Fact]
@@ -154,7 +167,7 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await ChangeRepeatedlyAsync(5);
 
         Assert.Equal((26, 0), (await BalanceAsync(), NewestSnapshot));
-        await StartAsync(OrdersWith(changesInPlace: false));
+        await StartAsync(OrdersWith(changesInPlace: false) with { MayChangeInPlace = false });
         await UntilAsync(() => Problem is null);
     }
 
@@ -245,6 +258,9 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
 
     [Newtonsoft.Json.JsonObject(IsReference = false)]
     private sealed record Order(List<long> Amounts);
+
+    [Newtonsoft.Json.JsonObject(IsReference = false)]
+    private sealed record Receipt(IReadOnlyList<long> Amounts);
 
     private sealed record Orders(ImmutableList<Order> All, Order? Last);
 

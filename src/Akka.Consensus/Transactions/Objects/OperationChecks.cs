@@ -22,7 +22,7 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     {
         // A participant that cannot read it either votes no, and gives the reason.
         var readBack = TryGet(() => Operations.Read(system, written));
-        loss = FindLoss(operation, readBack ?? operation);
+        loss = FindDroppedMember(operation) ?? FindLoss(operation, readBack ?? operation);
         return readBack is null ? written : written with { Members = TryGet(() => new MemberUsage(readBack).ToHashes()) };
     }
 
@@ -55,13 +55,23 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
     /// <returns>A description if this release has read only a part of what the sender has written; otherwise null.</returns>
     public string? FindUnknownMember(Operation written, object read)
     {
-        if (!_refuses || !TryGet(() => IsPartlyRead(written, read)))
+        // Without hashes, all the sender's members had their defaults.
+        if (!_refuses || written.Members is null)
             return null;
-        var problem = $"{read.GetType().Name} was written with a member that this release lacks. Complete the rollout. "
-            + "If you have removed the member on purpose, add [RetiredMembers(\"NameOfTheMember\")] to the type that had it.";
-        ParticipantProblems.Of(system).Report(problem, degrades: false);
+        var problem = FindDroppedMember(read);
+        if (problem is null && TryGet(() => IsPartlyRead(written, read)))
+        {
+            problem = $"{read.GetType().Name} was written with a member that this release lacks. Complete the rollout. "
+                + "If you have removed the member on purpose, add [RetiredMembers(\"NameOfTheMember\")] to the type that had it.";
+        }
+
+        if (problem is not null)
+            ParticipantProblems.Of(system).Report(problem, degrades: false);
         return problem;
     }
+
+    /// <returns>A description if our JSON has read this object without one of its members; otherwise null.</returns>
+    public string? FindDroppedMember(object read) => _refuses ? DroppedMember.Of(read)?.Problem : null;
 
     private bool IsPartlyRead(Operation written, object read)
     {

@@ -63,10 +63,13 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     private readonly Dictionary<Type, long> _replayed = [];
     private bool _isCopyable;
 
+    // Null after the recovery, because it would keep each later partial read of the process in memory.
+    private ConvertedEvents? _converted = new(adapters);
+
     /// <summary>A recovery needs at most one copy for all its events: of the initial state, which other entities may share.</summary>
     public StateFold<TState>? Replay { get; set; }
 
-    /// <summary>Null unless the recovery has read only a part of an operation, which another release has stored.</summary>
+    /// <summary>Null unless the recovery has read only a part of an operation or an event, which another release has stored.</summary>
     public string? UnknownMember { get; private set; }
 
     /// <summary>Whether the application has been seen to change its state in place.</summary>
@@ -128,8 +131,19 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
         }
     }
 
-    public TState ApplyFormer(TState state, object stored) =>
-        actor.IsInSnapshot ? state : AddToReplay(state, actor.ApplyFormerEvent, stored);
+    public TState ApplyFormer(TState state, object stored)
+    {
+        if (actor.IsInSnapshot)
+            return state;
+        if (UnknownMember is null)
+            NoteRecovered(_converted?.SourceOf(stored) ?? stored);
+        return AddToReplay(state, actor.ApplyFormerEvent, stored);
+    }
+
+    public void EndRecovery() => (Replay, _converted) = (null, null);
+
+    /// <summary>The state is built from this event or snapshot of the application.</summary>
+    public void NoteRecovered(object stored) => UnknownMember ??= wiring.OperationChecks.FindDroppedMember(stored);
 
     public Func<IReadOnlyList<object>, TState> BeginEvents(TState state)
     {

@@ -40,6 +40,8 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
     /// <exception cref="ArgumentException">A recovery would not read the same event.</exception>
     public bool Rehearse(object row)
     {
+        if (OperationChecks.Of(system).FindDroppedMember(row is Tagged { Payload: var untagged } ? untagged : row) is { } dropped)
+            throw new ArgumentException(dropped);
         var adapted = AdapterOf(row).ToJournal(row);
         var payload = adapted is Tagged tagged ? tagged.Payload : adapted;
         _journalSerializer ??= system.Settings.Config.GetString($"{JournalOf(actor, system.Settings.Config)}.serializer") ?? "";
@@ -57,6 +59,14 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
         object RoundTrip(object value) => system.Serialization.Deserialize(Write(value), serializer.Identifier,
             Akka.Serialization.Serialization.ManifestFor(serializer, value));
     }
+
+    /// <summary>The new objects that the journal's adapter makes of a stored one.</summary>
+    public List<object> ConversionsOf(object stored) => ApplicationCode.TryGet(() =>
+    {
+        var (adapter, copy) = (AdapterOf(stored), ObjectCopy.Of(stored));
+        var manifest = ApplicationCode.TryGet(() => adapter.Manifest(copy)) ?? ""; // it may expect only what it writes
+        return adapter.FromJournal(copy, manifest).Events.Where(converted => converted != copy).ToList();
+    }) ?? [];
 
     public bool AddsTags(object stored) => ApplicationCode.TryGet(() => AdapterOf(stored).ToJournal(stored) is Tagged);
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Authorization;
+using Akka.Consensus.Objects;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions.Runtime;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
@@ -107,8 +108,16 @@ internal sealed class ParticipantWiring
 internal static class Operations
 {
     /// <summary>Deserializes an operation into the application's type.</summary>
-    public static object Read(ExtendedActorSystem system, Operation operation) => RefusingSerializer.ForWire(() =>
-        system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
+    public static object Read(ExtendedActorSystem system, Operation operation)
+    {
+        var read = RefusingSerializer.ForWire(() =>
+            system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
+
+        // JSON does not show that a member is computed, or has a default such as "EUR". The sender's hashes do.
+        if (operation.Members is { } used && DroppedMember.Of(read) is not null && !new MemberUsage(read).UsesFewerThan(used))
+            DroppedMember.Unmark(read);
+        return read;
+    }
 
     public static string DescribeLoss(object value, string member) =>
         $"{value.GetType().Name} does not survive serialization: {member} differs afterwards. Use public properties with setters "

@@ -49,7 +49,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private (bool IsSet, TState State) _argument;
     private ParticipantRefusal? _refusal;
     private bool _hasDefaultSupport;
-    private string? _missedEvent;
+    private bool _hasMissedEvent;
     private TimeSpan _quietAt = TimeSpan.MinValue;
 
     /// <summary>Creates the actor.</summary>
@@ -76,7 +76,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
-    /// <exception cref="InvalidOperationException">The type of the state is mutable. Use <see cref="ReadState"/>.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The type of the state is mutable: use <see cref="ReadState"/>. Or the state may be wrong, so that the actor refuses transactions.
+    /// If a message's handler does not catch that, its sender gets a <see cref="Status.Failure"/>.
+    /// </exception>
     protected TState State => MutablePart is null || _argument.IsSet ? CurrentState : throw new InvalidOperationException(
         $"{GetType().Name} cannot use State, because {MutablePart} is mutable. Read the state with ReadState(s => ...), and change it "
         + "only in Apply and ApplyFormerEvent. Or use records and immutable collections.");
@@ -98,8 +101,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// </summary>
     /// <remarks>
     /// By default, a collection may be read back as another class with the same items and comparer. Each <c>DateTime</c> must keep its
-    /// <c>Kind</c>. Two references to one object must still lead to one object if that object has setters, or if the actor has seen its
-    /// state changed in place. That last rule is off if <see cref="MayChangeStateInPlace"/> is false.
+    /// <c>Kind</c>. Two references to one object must still lead to one object if that object has setters, if it is a mutable collection
+    /// that one of them can change, or if the actor has seen its state changed in place. That last rule is off if
+    /// <see cref="MayChangeStateInPlace"/> is false.
     /// </remarks>
     protected virtual IEqualityComparer<TState>? SnapshotComparer => null;
 
@@ -128,10 +132,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    // A handler that calls Akka's Persist is no command, so only this keeps it from deciding again without its last event.
+    // A state that is not good enough for a vote is not good enough for an answer, or for a handler that calls Akka's Persist.
     private TState CurrentState => _argument.IsSet ? _argument.State
-        : _missedEvent is null ? _core.State
-        : throw new InvalidOperationException($"{PersistenceId} cannot read its state. {_missedEvent}");
+        : _core.Objection is not { } problem ? _core.State
+        : throw new DoubtfulStateException($"{PersistenceId} cannot read its state. {problem}");
 
     bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
 
@@ -245,6 +249,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <param name="read">
     /// Gets a copy if the state is mutable. A change of that copy has no effect on the actor, and the function may return any part of it.
     /// </param>
+    /// <exception cref="InvalidOperationException">The state may be wrong: see <see cref="State"/>.</exception>
     protected T ReadState<T>(Func<TState, T> read)
     {
         ArgumentNullException.ThrowIfNull(read);
@@ -363,7 +368,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr
             && !OwnJournal.Awaits(row.Payload) && _ownEvents.FindEffect(row.Payload, _core.State) is { } problem)
         {
-            _missedEvent = _appliesFormerEvents ? problem : null;
+            _hasMissedEvent = _appliesFormerEvents;
             Reports.ReportState(OwnRecovery.Restrict(RecoveryResult.Doubtful(problem)));
         }
 
@@ -372,7 +377,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
             : isRead ? Divert(() => _reads.Hold(message, Output))
             : _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
             : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
-            : base.AroundReceive(delivered => receive(_commands.CurrentMessage = delivered), message);
+            : base.AroundReceive(delivered => Deliver(receive, delivered), message);
         _reads.AnnounceRelease();
         if (_reads.IsWaiting || _commands.IsWaiting || OwnJournal.IsAwaited)
             DirectJournal.Hurry(this);
@@ -428,6 +433,22 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     object? IEntityActor<TState>.ResultOf(TState state, object operation) => WithState(state, () => ResultOf(state, operation));
 
     TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
+
+    // Only a missed event is repaired by a restart. For any other cause, each read would replay the journal, and its sender would time out.
+    private bool Deliver(Receive receive, object message)
+    {
+        try
+        {
+            return receive(_commands.CurrentMessage = message);
+        }
+        catch (DoubtfulStateException doubt) when (!_hasMissedEvent && !IsRecovering)
+        {
+            Reports.Warn("read of a doubtful state", $"has not handled a {message.GetType().Name}. {doubt.Message}");
+            if (message is not Status.Failure && !Sender.IsNobody() && !Sender.Equals(Self))
+                Sender.Tell(new Status.Failure(new InvalidOperationException(doubt.Message)));
+            return true;
+        }
+    }
 
     private void Abandon()
     {

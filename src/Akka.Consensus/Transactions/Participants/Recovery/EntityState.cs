@@ -34,7 +34,11 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
         core.Recover(kept);
     }
 
-    public void RestoreFormer(object snapshot) => BeginWith(code.Fold(actor.RestoreFormerSnapshot(snapshot)));
+    public void RestoreFormer(object snapshot)
+    {
+        code.NoteRecovered(snapshot);
+        BeginWith(code.Fold(actor.RestoreFormerSnapshot(snapshot)));
+    }
 
     public void Replay(IEvent stored) => core.Recover(stored);
 
@@ -46,7 +50,7 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
 
     public (RecoveryResult Reading, string? Damage) Complete()
     {
-        code.Replay = null;
+        code.EndRecovery();
         core.EndRecovery();
         var ignored = IgnoredEvent is null ? adapters.Problem : DescribeIgnored(IgnoredEvent);
         var unknown = code.UnknownMember ?? verifier.UnknownMember;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Objects;
 using Akka.Event;
@@ -46,8 +47,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         var written = wiring.Write(state!);
         var readBack = wiring.Read(written);
         return FindDifference(state, (TState)readBack) is { } member
-            ? throw new InvalidOperationException($"{Operations.DescribeLoss(state!, member)} If the difference does not matter, "
-                + "override SnapshotComparer.")
+            ? throw new InvalidOperationException(DescribeLoss(state, (TState)readBack, member))
             : written with { Members = ApplicationCode.TryGet(() => new MemberUsage(readBack).ToHashes(maxBytes: int.MaxValue)) };
     }
 
@@ -105,16 +105,25 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         }
     }
 
+    // The box gives the comparison the declared type of the state.
+    private static string? FindDifference(TState state, TState other, ObjectComparison.Scope scope) =>
+        ObjectComparison.FindDifference(new StrongBox<TState>(state), new StrongBox<TState>(other), scope);
+
+    private string DescribeLoss(TState state, TState readBack, string member) =>
+        actor.SnapshotComparer is null && FindDifference(state, readBack, ObjectComparison.Scope.State) is null
+            ? $"A snapshot of {typeof(TState).Name} would lose {member}. Make that object immutable, or give each reference its own copy. "
+                + "If no code changes the state in place, you can instead override MayChangeStateInPlace with false."
+            : $"{Operations.DescribeLoss(state!, member)} If the difference does not matter, override SnapshotComparer.";
+
     private string? FindDifference(TState state, TState other)
     {
         if (actor.SnapshotComparer is { } comparer)
             return comparer.Equals(state, other) ? null : "what SnapshotComparer compares";
 
-        // Records often share lists that nobody changes.
         var scope = code.ChangesInPlace ? ObjectComparison.Scope.MutableState
             : actor.MayChangeStateInPlace ? ObjectComparison.Scope.StateWithSetters
             : ObjectComparison.Scope.State;
-        return ObjectComparison.FindDifference(state, other, scope);
+        return FindDifference(state, other, scope);
     }
 
     /// <summary>Whether serialization alone turns the replayed state into the stored one.</summary>
