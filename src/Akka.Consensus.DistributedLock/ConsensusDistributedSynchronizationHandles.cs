@@ -21,6 +21,8 @@ public static class ConsensusDistributedSynchronizationHandles
     /// </summary>
     /// <exception cref="ArgumentException">The handle was not acquired through a
     /// <see cref="ConsensusDistributedSynchronizationProvider"/>.</exception>
+    /// <exception cref="InvalidOperationException">The provider has a
+    /// <see cref="ConsensusDistributedSynchronizationOptions.FormerProvider"/>.</exception>
     public static LockHandle GetLockHandle(this IDistributedSynchronizationHandle handle) => Ours(handle).Share();
 
     private static Handle Ours(IDistributedSynchronizationHandle handle)

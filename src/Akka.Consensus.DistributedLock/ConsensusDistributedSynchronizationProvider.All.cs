@@ -15,7 +15,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     /// <exception cref="TimeoutException">Others held one of the locks for the whole timeout.</exception>
     /// <exception cref="ArgumentException">The number of names is not 1 to 64, a name is repeated, or a name is invalid.</exception>
     public ValueTask<IDistributedSynchronizationHandle> AcquireAllLocksAsync(IReadOnlyList<string> names, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Exclusive).AcquireAsync(timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => AllLocks(names).AcquireAsync(timeout, cancellationToken);
 
     /// <summary>Acquires several locks atomically. Blocks.</summary>
     /// <inheritdoc cref="AcquireAllLocksAsync"/>
@@ -26,7 +26,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     /// Like <see cref="AcquireAllLocksAsync"/>, but returns null, and acquires nothing, if others still hold one after the timeout.
     /// </summary>
     public ValueTask<IDistributedSynchronizationHandle?> TryAcquireAllLocksAsync(IReadOnlyList<string> names, TimeSpan timeout = default,
-        CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Exclusive).TryAcquireAsync(timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => AllLocks(names).TryAcquireAsync(timeout, cancellationToken);
 
     /// <summary>
     /// Like <see cref="AcquireAllLocksAsync"/>, but returns null, and acquires nothing, if others still hold one after the timeout. Blocks.
@@ -41,7 +41,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     /// <exception cref="TimeoutException">Others held one of the locks for the whole timeout.</exception>
     /// <exception cref="ArgumentException">The number of names is not 1 to 64, or a name is invalid.</exception>
     public ValueTask<IDistributedSynchronizationHandle> AcquireAllReadLocksAsync(IReadOnlyList<string> names, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Shared).AcquireAsync(timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => AllReadLocks(names).AcquireAsync(timeout, cancellationToken);
 
     /// <summary>Acquires several read locks atomically. Blocks.</summary>
     /// <inheritdoc cref="AcquireAllReadLocksAsync"/>
@@ -53,7 +53,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     /// </summary>
     public ValueTask<IDistributedSynchronizationHandle?> TryAcquireAllReadLocksAsync(IReadOnlyList<string> names,
         TimeSpan timeout = default,
-        CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Shared).TryAcquireAsync(timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => AllReadLocks(names).TryAcquireAsync(timeout, cancellationToken);
 
     /// <summary>
     /// Like <see cref="AcquireAllReadLocksAsync"/>, but returns null, and acquires nothing, if others still hold one after the timeout.
@@ -70,7 +70,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     /// <exception cref="TimeoutException">Others held one of the locks for the whole timeout.</exception>
     /// <exception cref="ArgumentException">The number of names is not 1 to 64, a name is repeated, or a name is invalid.</exception>
     public ValueTask<IDistributedSynchronizationHandle> AcquireAllWriteLocksAsync(IReadOnlyList<string> names, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Exclusive).AcquireAsync(timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => AllWriteLocks(names).AcquireAsync(timeout, cancellationToken);
 
     /// <summary>Acquires several write locks atomically. Blocks.</summary>
     /// <inheritdoc cref="AcquireAllWriteLocksAsync"/>
@@ -82,7 +82,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     /// </summary>
     public ValueTask<IDistributedSynchronizationHandle?> TryAcquireAllWriteLocksAsync(IReadOnlyList<string> names,
         TimeSpan timeout = default,
-        CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Exclusive).TryAcquireAsync(timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => AllWriteLocks(names).TryAcquireAsync(timeout, cancellationToken);
 
     /// <summary>
     /// Like <see cref="AcquireAllWriteLocksAsync"/>, but returns null, and acquires nothing, if others still hold one after the timeout.
@@ -126,22 +126,32 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
         CancellationToken cancellationToken = default) =>
             Blocking.Run(() => TryAcquireAllSemaphoresAsync(names, maxCount, timeout, cancellationToken));
 
-    private Acquisition<IDistributedSynchronizationHandle> AllInMode(IReadOnlyList<string> names, LockMode mode)
+    private Acquisition<IDistributedSynchronizationHandle> AllLocks(IReadOnlyList<string> names) =>
+        AllOf(InMode(names, LockMode.Exclusive), _former.Locks(names));
+
+    private Acquisition<IDistributedSynchronizationHandle> AllReadLocks(IReadOnlyList<string> names) =>
+        AllOf(InMode(names, LockMode.Shared), _former.ReadLocks(names));
+
+    private Acquisition<IDistributedSynchronizationHandle> AllWriteLocks(IReadOnlyList<string> names) =>
+        AllOf(InMode(names, LockMode.Exclusive), _former.WriteLocks(names));
+
+    private IEnumerable<LockDemand> InMode(IReadOnlyList<string> names, LockMode mode)
     {
         var safe = NamesOf(names);
         var each = mode == LockMode.Shared ? safe.Distinct(StringComparer.Ordinal) : safe;
-        return AllOf(each.Select(name => new LockDemand(name, mode)));
+        return each.Select(name => new LockDemand(name, mode));
     }
 
     private Acquisition<IDistributedSynchronizationHandle> AllSemaphores(IReadOnlyList<string> names, int maxCount)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxCount, 1);
         return AllOf(NamesOf(names).CountBy(name => name, StringComparer.Ordinal)
-            .Select(asked => new LockDemand(asked.Key, LockMode.Permits) { Count = asked.Value, Permits = maxCount }));
+            .Select(asked => new LockDemand(asked.Key, LockMode.Permits) { Count = asked.Value, Permits = maxCount }),
+            _former.Semaphores(maxCount, names));
     }
 
-    private Acquisition<IDistributedSynchronizationHandle> AllOf(IEnumerable<LockDemand> demands) =>
-        new(_locks.GetAll(demands, _options.Hold), Handles.Plain);
+    private Acquisition<IDistributedSynchronizationHandle> AllOf(IEnumerable<LockDemand> demands, FormerLock[] former) =>
+        new(_locks.GetAll(demands, _options.Hold), Handles.Plain, former);
 
     private List<string> NamesOf(IReadOnlyList<string> names)
     {

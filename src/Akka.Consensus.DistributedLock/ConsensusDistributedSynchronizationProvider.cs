@@ -25,6 +25,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
 {
     private readonly IReplicatedLocks _locks;
     private readonly ConsensusDistributedSynchronizationOptions _options;
+    private readonly FormerProvider _former;
 
     /// <summary>Creates a provider for an ActorSystem.</summary>
     /// <param name="system">A member of the cluster, or an ActorSystem with <c>akka.consensus.client.contact-points</c>.</param>
@@ -45,6 +46,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
         ArgumentNullException.ThrowIfNull(locks);
         _locks = locks;
         _options = options ?? new ConsensusDistributedSynchronizationOptions();
+        _former = new FormerProvider(_options.FormerProvider);
         if (_options.Hold is not { Owner: null, Mode: LockMode.Exclusive })
             throw new ArgumentException("The options must not set an owner or a mode. "
                 + "Each acquire has its own owner, and the called method sets the mode.", nameof(options));
@@ -63,7 +65,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     /// <summary>Returns an exclusive lock. Not reentrant: each acquire excludes every other.</summary>
     /// <param name="name">Any text, unless the options require exact names.</param>
     /// <exception cref="ArgumentException">The options require exact names, and this one is invalid.</exception>
-    public IDistributedLock CreateLock(string name) => new ExclusiveLock(_locks.Get(NameOf(name), _options.Hold));
+    public IDistributedLock CreateLock(string name) => new ExclusiveLock(_locks.Get(NameOf(name), _options.Hold), _former.Locks(name));
 
     /// <summary>Returns a lock that has either many readers or one writer. New readers do not overtake a waiting writer.</summary>
     /// <inheritdoc cref="CreateLock"/>
@@ -76,7 +78,8 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     public IDistributedUpgradeableReaderWriterLock CreateUpgradeableReaderWriterLock(string name)
     {
         var safe = NameOf(name);
-        return new ReaderWriterLock(mode => _locks.Get(safe, _options.Hold with { Mode = mode }));
+        return new ReaderWriterLock(mode => _locks.Get(safe, _options.Hold with { Mode = mode }),
+            _former.ReadLocks(name), _former.WriteLocks(name));
     }
 
     /// <summary>Returns a semaphore with <paramref name="maxCount"/> permits. Each acquire takes one.</summary>
@@ -87,7 +90,8 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     public IDistributedSemaphore CreateSemaphore(string name, int maxCount)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxCount, 1);
-        return new Semaphore(_locks.GetSemaphore(NameOf(name), maxCount, options: _options.Hold), maxCount);
+        return new Semaphore(_locks.GetSemaphore(NameOf(name), maxCount, options: _options.Hold), maxCount,
+            _former.Semaphores(maxCount, name));
     }
 
     private string NameOf(string name) => _options.ExactNames ? name : GetSafeName(name);

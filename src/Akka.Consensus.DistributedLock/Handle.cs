@@ -7,7 +7,7 @@ namespace Akka.Consensus.DistributedLock;
 /// The handle of an acquired lock. Like the handles of other DistributedLock implementations, its finalizer releases a lock that was never
 /// disposed of.
 /// </summary>
-internal class Handle(Holding holding) : IDistributedSynchronizationHandle
+internal class Handle(Holding holding, FormerHolding? former) : IDistributedSynchronizationHandle
 {
     private bool _isDisposed;
     private bool _isShared;
@@ -15,7 +15,7 @@ internal class Handle(Holding holding) : IDistributedSynchronizationHandle
     ~Handle()
     {
         if (!_isShared)
-            _ = holding.ReleaseAsync().AsTask();
+            _ = ReleaseAsync().AsTask();
     }
 
     /// <summary>The held lock, for reading only.</summary>
@@ -24,6 +24,12 @@ internal class Handle(Holding holding) : IDistributedSynchronizationHandle
     /// <summary>The held lock, for a caller that may keep it without this handle. The finalizer then no longer releases it.</summary>
     public LockHandle Share()
     {
+        if (former is not null)
+        {
+            throw new InvalidOperationException("GetLockHandle cannot be used with a FormerProvider, because its result would not cover "
+                + "that provider's lock. Use HandleLostToken and GetFencingToken.");
+        }
+
         Volatile.Write(ref _isShared, true);
         return holding.Current;
     }
@@ -33,7 +39,7 @@ internal class Handle(Holding holding) : IDistributedSynchronizationHandle
         get
         {
             ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed), typeof(IDistributedSynchronizationHandle));
-            return holding.Lost;
+            return former?.LostWith(holding.Lost) ?? holding.Lost;
         }
     }
 
@@ -61,15 +67,18 @@ internal class Handle(Holding holding) : IDistributedSynchronizationHandle
         return true;
     }
 
-    private ValueTask ReleaseAsync()
+    private async ValueTask ReleaseAsync()
     {
         Volatile.Write(ref _isDisposed, true);
-        return holding.ReleaseAsync();
+        await holding.ReleaseAsync().ConfigureAwait(false);
+        if (former is not null)
+            await former.ReleaseAsync().ConfigureAwait(false);
     }
 }
 
 /// <summary>The handle of an upgradeable read lock.</summary>
-internal sealed class UpgradeableHandle(UpgradeableHolding holding) : Handle(holding), IDistributedLockUpgradeableHandle
+internal sealed class UpgradeableHandle(UpgradeableHolding holding, FormerHolding? former)
+    : Handle(holding, former), IDistributedLockUpgradeableHandle
 {
     private readonly UpgradeableHolding _holding = holding;
 

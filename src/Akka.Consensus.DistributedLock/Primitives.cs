@@ -4,23 +4,29 @@ using Medallion.Threading;
 namespace Akka.Consensus.DistributedLock;
 
 /// <summary>An exclusive lock.</summary>
-internal sealed class ExclusiveLock(IReplicatedLock inner)
-    : Acquisition<IDistributedSynchronizationHandle>(inner, Handles.Plain), IDistributedLock;
+internal sealed class ExclusiveLock(IReplicatedLock inner, FormerLock[] former)
+    : Acquisition<IDistributedSynchronizationHandle>(inner, Handles.Plain, former), IDistributedLock;
 
 /// <summary>A semaphore. Each acquire takes one permit.</summary>
-internal sealed class Semaphore(IReplicatedLock inner, int maxCount)
-    : Acquisition<IDistributedSynchronizationHandle>(inner, Handles.Plain), IDistributedSemaphore
+internal sealed class Semaphore(IReplicatedLock inner, int maxCount, FormerLock[] former)
+    : Acquisition<IDistributedSynchronizationHandle>(inner, Handles.Plain, former), IDistributedSemaphore
 {
     public int MaxCount => maxCount;
 }
 
 /// <summary>A lock for many readers, one of them perhaps upgradeable, or for one writer.</summary>
 /// <param name="inMode">Returns the lock in a given mode.</param>
-internal sealed class ReaderWriterLock(Func<LockMode, IReplicatedLock> inMode) : IDistributedUpgradeableReaderWriterLock
+/// <param name="formerRead">The former provider's lock for a reader.</param>
+/// <param name="formerWrite">The same for a writer.</param>
+internal sealed class ReaderWriterLock(Func<LockMode, IReplicatedLock> inMode, FormerLock[] formerRead, FormerLock[] formerWrite)
+    : IDistributedUpgradeableReaderWriterLock
 {
-    private readonly Acquisition<IDistributedSynchronizationHandle> _read = new(inMode(LockMode.Shared), Handles.Plain);
-    private readonly Acquisition<IDistributedSynchronizationHandle> _write = new(inMode(LockMode.Exclusive), Handles.Plain);
-    private readonly Acquisition<IDistributedLockUpgradeableHandle> _upgradeable = new(inMode(LockMode.Upgradeable), Handles.Upgradeable);
+    private readonly Acquisition<IDistributedSynchronizationHandle> _read = new(inMode(LockMode.Shared), Handles.Plain, formerRead);
+    private readonly Acquisition<IDistributedSynchronizationHandle> _write = new(inMode(LockMode.Exclusive), Handles.Plain, formerWrite);
+
+    // An upgrade of the former lock could deadlock. It would wait for a reader that has that lock, and is queued for ours behind a writer.
+    private readonly Acquisition<IDistributedLockUpgradeableHandle> _upgradeable =
+        new(inMode(LockMode.Upgradeable), Handles.Upgradeable, formerWrite);
 
     public string Name => _read.Name;
 
@@ -72,7 +78,9 @@ internal sealed class ReaderWriterLock(Func<LockMode, IReplicatedLock> inMode) :
 /// <summary>Creates the handles of acquired locks.</summary>
 internal static class Handles
 {
-    public static IDistributedSynchronizationHandle Plain(LockHandle held) => new Handle(new PlainHolding(held));
+    public static IDistributedSynchronizationHandle Plain(LockHandle held, FormerHolding? former) =>
+        new Handle(new PlainHolding(held), former);
 
-    public static IDistributedLockUpgradeableHandle Upgradeable(LockHandle held) => new UpgradeableHandle(new UpgradeableHolding(held));
+    public static IDistributedLockUpgradeableHandle Upgradeable(LockHandle held, FormerHolding? former) =>
+        new UpgradeableHandle(new UpgradeableHolding(held), former);
 }
