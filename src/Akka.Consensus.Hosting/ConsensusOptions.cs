@@ -25,9 +25,9 @@ public sealed class ConsensusOptions
     public int? ClearedLoss { get; set; }
 
     /// <summary>
-    /// Vouches that the journal's database keeps each commit although its settings say otherwise, as with Neon, which reports
-    /// <c>fsync = off</c>, or with asynchronous standbys that are never promoted. Without it, such a database is refused. If the database
-    /// does lose a commit, a lock can have two holders.
+    /// Vouches that the databases of seats and participants keep each commit although their settings say otherwise, as with Neon, which
+    /// reports <c>fsync = off</c>, or with asynchronous standbys that are never promoted. Without it, such a database is refused. If one
+    /// does lose a commit, a lock can have two holders, or a transaction be half applied.
     /// </summary>
     public bool? AssumeDurable { get; set; }
 

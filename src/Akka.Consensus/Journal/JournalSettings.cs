@@ -21,10 +21,6 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
     /// <summary>The application's Akka.Persistence.Sql plugins.</summary>
     public const string Plugin = "plugin";
 
-    /// <summary>The last sentence of a message about a finding that <see cref="AssumeDurable"/> waives.</summary>
-    public const string AssumeDurableHint =
-        "If the service keeps each commit durable by other means, set akka.consensus.journal.assume-durable = on.";
-
     /// <summary><c>akka.consensus.journal.assume-durable</c>: the operator vouches that the database keeps its commits.</summary>
     public bool AssumeDurable { get; init; }
 

@@ -3,8 +3,8 @@ using Akka.Event;
 namespace Akka.Consensus.Seats;
 
 /// <summary>
-/// Repeats the start's search for asynchronous standbys. A running replica continues beside one, so without this, the operator would learn
-/// of it only when the next start is refused. It has a thread, because the snapshots' database must not delay the renewal of the hold.
+/// Repeats the start's search for asynchronous standbys, and logs each finding once. It has a thread, because the snapshots' database must
+/// not delay the renewal of the hold.
 /// </summary>
 internal sealed class DurabilityWatch(KeeperThread keeper, ILoggingAdapter log)
 {
@@ -15,20 +15,31 @@ internal sealed class DurabilityWatch(KeeperThread keeper, ILoggingAdapter log)
 
     private void Run()
     {
-        while (!keeper.Released.Wait(Interval))
+        string? logged = null;
+        do
         {
-            var known = keeper.Plugins.LossRisk;
-            try
-            {
-                keeper.Plugins.InspectAgain();
-            }
-            catch (IOException)
-            {
-                // The keeper reports an outage.
-            }
-
-            if (keeper.Plugins.LossRisk is { } risk && risk != known)
+            var risk = keeper.Plugins.LossRisk;
+            if (risk is not null && risk != logged)
                 log.Warning("{0}", risk);
+            logged = risk;
         }
+        while (InspectAfterInterval());
+    }
+
+    /// <returns>False if the seat was released.</returns>
+    private bool InspectAfterInterval()
+    {
+        if (keeper.Released.Wait(Interval))
+            return false;
+        try
+        {
+            keeper.Plugins.InspectAgain();
+        }
+        catch (IOException)
+        {
+            // The keeper reports an outage.
+        }
+
+        return true;
     }
 }

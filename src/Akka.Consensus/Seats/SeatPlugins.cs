@@ -66,7 +66,7 @@ internal sealed class SeatPlugins : IDisposable
     /// <summary>The limits of the payloads, so that none is cut off.</summary>
     public PluginFormat Format { get; } = new();
 
-    /// <summary>What <see cref="InspectAgain"/> has last found; null for nothing.</summary>
+    /// <summary>How the databases could lose a vote, at the last look. It refuses only a new group.</summary>
     public string? LossRisk { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     public StatementInterceptor? Interceptor => _setup.Get<StatementInterceptor>().Value;
@@ -84,8 +84,10 @@ internal sealed class SeatPlugins : IDisposable
         Add(_snapshots, _snapshotDatabase, own.SnapshotsId);
         Database.RequireDurable();
         _snapshotDatabase.RequireDurable();
-        Database.RequireNoLossRisk();
-        _snapshotDatabase.RequireNoLossRisk();
+        var risk = FindLossRisk();
+        if (risk is not null && !Database.HasRows(_prefix + SeatTable.Stream))
+            throw new JournalException(risk);
+        LossRisk = risk;
         EnsureTable(_journal, RequireJournalTables, () =>
         {
             FoundEmptyDatabase |= Database.IsEmpty();
@@ -107,15 +109,7 @@ internal sealed class SeatPlugins : IDisposable
 
     /// <summary>Looks for a standby, or another risk of a loss, that has appeared since <see cref="Prepare"/>.</summary>
     /// <exception cref="IOException">A database cannot be reached.</exception>
-    public void InspectAgain()
-    {
-        var found = Find(Database, _journalTable!)
-            ?? (Database.SharesDatabase(_snapshotDatabase) ? null : Find(_snapshotDatabase, _snapshotTable!));
-        LossRisk = found is null ? null : $"{found} Until then, running replicas continue, but no replica can start.";
-
-        static string? Find(PluginDatabase database, DirectTable table) =>
-            database.FindLossRisk(table) is { } risk ? $"The database of {database.Owner} {risk}" : null;
-    }
+    public void InspectAgain() => LossRisk = FindLossRisk();
 
     /// <summary>Starts a thread that uses the journal plugin. Close it before this is disposed.</summary>
     public PluginEvents OpenEvents(string thread) =>
@@ -179,6 +173,15 @@ internal sealed class SeatPlugins : IDisposable
 
             require();
         }
+    }
+
+    private string? FindLossRisk()
+    {
+        return Find(Database, _journalTable)
+            ?? (Database.SharesDatabase(_snapshotDatabase) ? null : Find(_snapshotDatabase, _snapshotTable));
+
+        static string? Find(PluginDatabase database, DirectTable? table) =>
+            database.FindLossRisk(table) is { } risk ? $"The database of {database.Owner} {risk}" : null;
     }
 
     private PluginThread OpenThread(string name, PluginDatabase database, Func<int, IActorRef> instances) =>

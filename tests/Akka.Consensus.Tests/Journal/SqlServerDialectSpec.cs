@@ -36,6 +36,7 @@ public sealed class SqlServerDialectSpec
             Dialect.FindAnyTable,
             Dialect.ListUniqueColumns(table),
             Dialect.ListIds(table),
+            Dialect.HasEventOf(table with { Serializer = "SerializerId" }, 2711),
             Dialect.CreateUniqueIndex(table),
             journal.TextOf(new CheckSeats([range, range])),
             journal.TextOf(new CheckSeats([]) { Update = update }),
@@ -66,7 +67,7 @@ public sealed class SqlServerDialectSpec
             SELECT 'shop' AS name, 'DISABLED' AS delayed_durability_desc, {readsSnapshots} AS is_read_committed_snapshot_on
             """);
 
-        var remedy = Dialect.FindLoss(server, assumeDurable: true)?.Split(": ")[^1];
+        var remedy = Dialect.FindSeatObstacle(server)?.Split(": ")[^1];
 
         Assert.Equal(readsSnapshots ? null : SqlServerDialect.EnableSnapshotReads, remedy);
     }

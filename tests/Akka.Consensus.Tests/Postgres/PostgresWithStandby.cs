@@ -11,18 +11,19 @@ internal sealed class PostgresWithStandby : PostgresPair, IDisposable
 
     private readonly string[] _folders;
 
-    public PostgresWithStandby()
-        : this([NewFolder(), NewFolder()])
+    /// <param name="settings">Further lines of postgresql.conf.</param>
+    public PostgresWithStandby(params string[] settings)
+        : this([NewFolder(), NewFolder()], settings)
     {
     }
 
-    private PostgresWithStandby(string[] folders)
+    private PostgresWithStandby(string[] folders, string[] settings)
         : base(LauncherIn(folders[0]), LauncherIn(folders[1]), FreePorts.Take(2))
     {
         _folders = folders;
         try
         {
-            Create("shared_buffers = 16MB");
+            Create(["shared_buffers = 16MB", .. settings]);
         }
         catch
         {

@@ -52,7 +52,8 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
 
         var refusal = await Assert.ThrowsAsync<JournalException>(() => StartAsync(connection: pair.ConnectionTo("postgres")));
 
-        Assert.All([Asynchronous, Vouched], words => Assert.Contains(words, refusal.Message, StringComparison.Ordinal));
+        Assert.All([Asynchronous, Vouched, "Consensus:AssumeDurable"],
+            words => Assert.Contains(words, refusal.Message, StringComparison.Ordinal));
         await using var replica = await StartAsync(Vouched, pair.ConnectionTo("postgres"));
         await replica.TokenAsync();
         Assert.DoesNotContain(replica.Log, line => line.Contains(Asynchronous, StringComparison.Ordinal));
@@ -69,8 +70,7 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
         pair.ReattachStandby();
 
         await UntilAsync(async () => (await HealthAsync()).Status == HealthStatus.Degraded);
-        Assert.All([Asynchronous, Vouched, "no replica can start"],
-            words => Assert.Contains(words, replica.Consensus.JournalProblem, StringComparison.Ordinal));
+        Assert.All([Asynchronous, Vouched], words => Assert.Contains(words, replica.Consensus.JournalProblem, StringComparison.Ordinal));
         await UntilAsync(() => replica.Consensus.Peers.Database.FindProblem(new(replica.Id)) == replica.Consensus.JournalProblem);
         await UntilAsync(async () => (await replica.CheckAsync(ReadinessHealthCheck.Name)).Status != HealthStatus.Unhealthy);
         await replica.TokenAsync();
@@ -79,6 +79,22 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
         Assert.Single(replica.Log, line => line.Contains(Asynchronous, StringComparison.Ordinal));
 
         Task<HealthReportEntry> HealthAsync() => replica.CheckAsync(SessionHealthCheck.Name);
+    }
+
+    [Fact]
+    public async Task A_replica_should_restart_beside_a_standby_that_was_added_later()
+    {
+        using var pair = new PostgresWithStandby();
+        pair.CutOffStandby();
+        await using (var first = await StartAsync(connection: pair.ConnectionTo("postgres")))
+            await first.TokenAsync();
+        pair.ReattachStandby();
+
+        await using var replica = await StartAsync(connection: pair.ConnectionTo("postgres"));
+
+        await replica.TokenAsync();
+        Assert.Equal(HealthStatus.Degraded, (await replica.CheckAsync(SessionHealthCheck.Name)).Status);
+        await UntilAsync(() => replica.Log.Any(line => line.Contains(Asynchronous, StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -140,17 +156,36 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
             Assert.Contains(Asynchronous, Warning(), StringComparison.Ordinal);
         }
 
+        await subscriber.DisposeAsync();
         foreach (var standbys in (string[])["*", "ANY 1 (barman_receive_wal, second)"])
         {
             await SetAsync("synchronous_standby_names", standbys);
-            Assert.Null(Warning());
+            await UntilAsync(() => Warning() is null);
         }
+    }
 
-        string? Warning()
-        {
-            using var connection = Open($"Username={_database}_user");
-            return PostgresChecks.FindLossRisk(connection);
-        }
+    [Theory]
+    [InlineData("pg_receivewal", "*", true)]
+    [InlineData("debezium", "*", true)]
+    [InlineData("debezium", "Debezium", true)]
+    [InlineData("pg_receivewal", "any 1 (second, \"pg_receivewal\")", true)]
+    [InlineData("pg_receivewal", "FIRST 1 (absent, *)", true)]
+    [InlineData("pg_receivewal", "ANY 2 (*)", false)]
+    [InlineData("pg_receivewal", "second, *", false)]
+    [InlineData("debezium", "1 (\"Second\")", false)]
+    public async Task A_client_that_is_no_standby_should_not_be_able_to_confirm_commits_alone(string client, string names, bool isRisk)
+    {
+        server.Execute(_database, $"CREATE USER {_database}_user");
+        await UntilAsync(() => server.Execute(_database, "SELECT count(*) FROM pg_stat_replication") is 0L);
+        await using ReplicationConnection other = client is "debezium"
+            ? new LogicalReplicationConnection($"{Connection};Application Name={client}")
+            : new PhysicalReplicationConnection($"{Connection};Application Name={client}");
+        await using var standby = new PhysicalReplicationConnection($"{Connection};Application Name=second");
+        await Task.WhenAll(other.Open(), standby.Open());
+
+        await SetAsync("synchronous_standby_names", names);
+
+        Assert.Equal(isRisk ? true : null, Warning()?.Contains($"'{client}', which is no standby", StringComparison.Ordinal));
     }
 
     public override async Task DisposeAsync()
@@ -165,6 +200,13 @@ public sealed class PostgresDurabilitySpec(PostgresServer server) : TestBed
         server.Execute(_database, $"ALTER SYSTEM SET {name} = '{value}'");
         server.Execute(_database, "SELECT pg_reload_conf()");
         return UntilAsync(() => value.Equals(server.Execute(_database, $"SHOW {name}")));
+    }
+
+    /// <summary>What the ordinary user finds.</summary>
+    private string? Warning()
+    {
+        using var connection = Open($"Username={_database}_user");
+        return new DurabilityCheck(new PostgresDialect(), assumeDurable: false).FindRisk(connection);
     }
 
     private NpgsqlConnection Open(string option)

@@ -28,6 +28,11 @@ internal static class DatabaseErrors
         _ => CodeOf(failure) is (MySql, 1049) or (SqlServer, 4060) || IsMissingDatabase(failure.InnerException),
     };
 
+    /// <summary>Whether a server that works has refused a query, because it hides or lacks what was asked for.</summary>
+    /// <remarks>SQL's classes 08, 57 and 70 are a lost connection, and a query that was cancelled.</remarks>
+    public static bool IsDeniedQuery(DbException failure) => CodeOf(failure) is (SqlServer, 229 or 230 or 297 or 300)
+        || failure is { IsTransient: false, SqlState: [_, _, ..] state } && state[..2] is not ("08" or "57" or "70");
+
     /// <summary>Whether a driver's message says that its pool had no free connection. No driver has a code for that.</summary>
     public static bool IsPoolTimeout(string message) => message.Contains("Max Pool Size", StringComparison.OrdinalIgnoreCase)
         || message.Contains("pooled connections are in use", StringComparison.Ordinal);

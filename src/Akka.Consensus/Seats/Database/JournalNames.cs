@@ -11,6 +11,9 @@ internal sealed record JournalNames(string? Schema, string Table, string Persist
     /// <summary>The column that marks the last row of a deletion; null in the snapshot table.</summary>
     public string? Deleted { get; init; }
 
+    /// <summary>The column with the id of an event's serializer; null in the snapshot table.</summary>
+    public string? Serializer { get; init; }
+
     /// <summary>The table with the tags of the journal's events; null if the plugin uses none.</summary>
     public string? TagTable { get; init; }
 
@@ -30,6 +33,7 @@ internal sealed record JournalNames(string? Schema, string Table, string Persist
         {
             Created = Column("created"),
             Deleted = table == "journal" ? Column("deleted") : null,
+            Serializer = table == "journal" ? Column("identifier") : null,
             TagTable = table == "journal" && !"Csv".Equals(plugin.GetString("tag-write-mode"), StringComparison.OrdinalIgnoreCase)
                 ? mapping.GetString("tag.table-name")
                 : null,

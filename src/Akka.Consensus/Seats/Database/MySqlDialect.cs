@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Akka.Consensus.Journal;
 
 namespace Akka.Consensus.Seats.Database;
 
@@ -7,6 +6,9 @@ namespace Akka.Consensus.Seats.Database;
 internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
 {
     private const string Flush = "innodb_flush_log_at_trx_commit";
+    private const string FindLogReader = "SELECT 1 FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' LIMIT 1";
+    private const string ReadReplication =
+        "SHOW GLOBAL STATUS WHERE variable_name = 'Slaves_connected' OR variable_name LIKE 'Rpl_semi_sync%'";
 
     public override string VoterPool => "Minimum Pool Size=0;Connection Reset=false" + (hasApplicationName ? $";{Application}" : "");
 
@@ -38,25 +40,18 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
         WHERE {Is(table)} AND column_name = {Literal(table.Payload)} AND character_octet_length > 0
         """, nullability => $"ALTER TABLE {NameOf(table)} MODIFY {Quote(table.Payload)} LONGBLOB {nullability}");
 
-    public override string? FindLoss(DbConnection connection, bool assumeDurable)
-    {
-        // A reader of Aurora sets only the second.
-        if (IsOn(connection, "read_only") || IsOn(connection, "innodb_read_only"))
-            return $"is read-only, as a replica is. {UsePrimary}";
+    // A reader of Aurora sets only the second.
+    public override string? FindSeatObstacle(DbConnection connection) =>
+        IsOn(connection, "read_only") || IsOn(connection, "innodb_read_only") ? $"is read-only, as a replica is. {UsePrimary}" : null;
 
-        // MariaDB's 3 syncs more often than 1.
-        var flush = Variable(connection, Flush);
-        return flush is "1" or "3" || assumeDurable ? null
-            : $"must sync every commit, but {Flush} is {flush}. Set it to 1 in the server's configuration. "
-            + JournalSettings.AssumeDurableHint;
-    }
-
-    // With a binary log, InnoDB syncs only the prepared transaction. A recovery rolls that back unless the binary log has it.
-    public override string? FindLossRisk(DbConnection connection) =>
-        IsOn(connection, "log_bin") && Variable(connection, Flush) is not "3" && Variable(connection, "sync_binlog") is not "1" and var sync
-            ? $"has a binary log, but sync_binlog is {sync}. A power failure can undo its last commits, and then a lock can have two "
-            + $"holders. Set sync_binlog to 1 in the server's configuration. {JournalSettings.AssumeDurableHint}"
+    // MariaDB's 3 syncs more often than 1.
+    public override string? FindLoss(DbConnection connection, bool assumeDurable) =>
+        !assumeDurable && Variable(connection, Flush) is not (null or "1" or "3") and var flush
+            ? $"must sync every commit, but {Flush} is {flush}. Set it to 1 in the server's configuration. {DurabilityCheck.WaiverHint}"
             : null;
+
+    public override string? FindLossRisk(DbConnection connection) =>
+        IsOn(connection, "log_bin") ? FindUnsyncedLog(connection) ?? FindAsynchronousReplica(connection) : null;
 
     public override string? FindTableFault(DbConnection connection, JournalNames table) => Text(connection,
         $"SELECT engine FROM information_schema.tables WHERE {Is(table)} AND engine <> 'InnoDB'") is { } engine
@@ -69,6 +64,29 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
             ? "never ends an idle transaction. If a host is lost during a write, its open transaction can block the next holder of its "
             + "seat for hours. Set idle_write_transaction_timeout in the server's configuration, for example to 30."
             : null;
+
+    // With a binary log, InnoDB syncs only the prepared transaction. A recovery rolls that back unless the binary log has it.
+    private static string? FindUnsyncedLog(DbConnection connection) =>
+        Variable(connection, Flush) is not "3" && Variable(connection, "sync_binlog") is not (null or "1") and var sync
+            ? $"has a binary log, but sync_binlog is {sync}. A power failure can undo its last commits, and then {DurabilityCheck.Harm}. "
+            + $"Set sync_binlog to 1 in the server's configuration. {DurabilityCheck.WaiverHint}"
+            : null;
+
+    // MariaDB counts its replicas for every user. MySQL shows them only as processes, and only with the privilege PROCESS. Neither tells
+    // a replica from another reader of the binary log.
+    private static string? FindAsynchronousReplica(DbConnection connection)
+    {
+        var status = connection.Rows<string, string>(ReadReplication).ToDictionary(StringComparer.OrdinalIgnoreCase);
+        if ((Has("Rpl_semi_sync_master_status") && Has("Rpl_semi_sync_master_clients"))
+            || (Has("Rpl_semi_sync_source_status") && Has("Rpl_semi_sync_source_clients")))
+            return null;
+        var hasReplica = status.ContainsKey("Slaves_connected") ? Has("Slaves_connected") : connection.Query(FindLogReader) is not null;
+        return !hasReplica ? null
+            : "has replicas, or other readers of its binary log, and none is synchronous. A failover to one of them can lose votes, and "
+            + $"then {DurabilityCheck.Harm}. Turn on semisynchronous replication. {DurabilityCheck.ReplicaHint}";
+
+        bool Has(string name) => status.GetValueOrDefault(name) is not (null or "0" or "OFF");
+    }
 
     // SELECT would fail on a compatible server that lacks the variable.
     private static string? Variable(DbConnection connection, string name) =>

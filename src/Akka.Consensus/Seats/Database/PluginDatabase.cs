@@ -15,6 +15,8 @@ internal sealed class PluginDatabase
     /// <summary>Begins each persistence id of a voter.</summary>
     public const string Prefix = "akka-consensus/";
 
+    private const int ScanSeconds = 10;
+
     private readonly PluginConnector _connector;
     private readonly PluginDialect? _dialect;
     private readonly bool _assumeDurable;
@@ -36,6 +38,10 @@ internal sealed class PluginDatabase
 
     /// <summary>Whether the provider is one whose database can be asked.</summary>
     public bool IsKnown => _dialect is not null;
+
+    public bool IsServer => Dialect is not SqliteDialect;
+
+    public DurabilityCheck Durability => new(Dialect, _assumeDurable);
 
     private JournalNames Names =>
         _connector.IsJournal ? JournalNames.Of(_connector.Settings) : JournalNames.OfSnapshots(_connector.Settings);
@@ -66,16 +72,8 @@ internal sealed class PluginDatabase
     /// <exception cref="JournalException">The database does not sync each commit, or is a standby.</exception>
     public void RequireDurable()
     {
-        if (Use(connection => Dialect.FindLoss(connection, _assumeDurable)) is { } problem)
+        if (Use(connection => Dialect.FindSeatObstacle(connection) ?? Durability.FindLoss(connection)) is { } problem)
             throw new JournalException($"The database of {Owner} {problem}");
-    }
-
-    /// <summary>Refuses a database that syncs each commit, but can still lose one.</summary>
-    /// <exception cref="JournalException">It has only asynchronous standbys, for example.</exception>
-    public void RequireNoLossRisk()
-    {
-        if (FindLossRisk() is { } risk)
-            throw new JournalException($"The database of {Owner} {risk}");
     }
 
     /// <summary>Refuses a journal table that would accept a second row with the same number, or half of a write.</summary>
@@ -112,6 +110,10 @@ internal sealed class PluginDatabase
 
     /// <summary>Whether the table has a row whose persistence id begins with this text, which begins with <see cref="Prefix"/>.</summary>
     public bool HasRows(string persistenceIdPrefix) => FindIds(persistenceIdPrefix).Count > 0;
+
+    /// <summary>Whether the journal has an event of this serializer. No index helps, so it may time out.</summary>
+    public bool HasRowsOf(DbConnection connection, int serializer) => connection.Query(Dialect.FindTable(Names)) is not null
+        && connection.QueryWithin(ScanSeconds, Dialect.HasEventOf(Names, serializer)) is 1 or 1L;
 
     /// <summary>The table's persistence ids that begin with this text, which begins with <see cref="Prefix"/>.</summary>
     public List<string> FindIds(string persistenceIdPrefix)
@@ -153,28 +155,31 @@ internal sealed class PluginDatabase
         var own = Dialect.GuardedConnection(plain) is { } guarded && Accepts(guarded + Dialect.NamePool(0)) ? guarded : plain;
 
         // SQLite has no limit on connections, but its pool must be cleared too, because it keeps the file open.
-        var isServer = Dialect is not SqliteDialect;
         Pool = new PluginPool(_connector, [.. Enumerable.Range(0, PluginPool.Count).Select(pool => own + Dialect.NamePool(pool))])
         {
-            ClearsWhenIdle = isServer,
+            ClearsWhenIdle = IsServer,
         };
-        _hasOwnPool = isServer;
+        _hasOwnPool = IsServer;
         return Pool.ConnectionStringOf(0);
     }
 
     /// <inheritdoc cref="PluginConnector.SharesDatabase"/>
     public bool SharesDatabase(PluginDatabase other) => _connector.SharesDatabase(other._connector);
 
-    /// <inheritdoc cref="PluginDialect.FindLossRisk"/>
+    /// <inheritdoc cref="DurabilityCheck.FindRisk"/>
     /// <param name="table">Lends its connection; null to use another one.</param>
     public string? FindLossRisk(DirectTable? table = null) =>
-        _assumeDurable ? null : table is null ? Use(Dialect.FindLossRisk) : table.Query(Dialect.FindLossRisk);
+        _assumeDurable ? null : table is null ? Use(Durability.FindRisk) : table.Query(Durability.FindRisk);
 
     /// <inheritdoc cref="PluginDialect.FindOutageRisk"/>
     public string? FindOutageRisk() => Use(Dialect.FindOutageRisk);
 
     /// <inheritdoc cref="PluginDialect.FindShortColumn"/>
     public ShortColumn? FindShortColumn() => Use(connection => Dialect.FindShortColumn(connection, Names));
+
+    /// <summary>Runs statements on a connection like those of the plugin.</summary>
+    public T Use<T>(Func<DbConnection, T> use) => _connector.Use(_hasOwnPool ? Pool.Open()
+        : _connector.Open(_connector.ConnectionString is { } given ? Dialect.Adapt(given) + Dialect.CheckSuffix : null), use);
 
     private void RequireTable(JournalNames table)
     {
@@ -209,7 +214,4 @@ internal sealed class PluginDatabase
             return false;
         }
     }
-
-    private T Use<T>(Func<DbConnection, T> use) => _connector.Use(_hasOwnPool ? Pool.Open()
-        : _connector.Open(_connector.ConnectionString is { } given ? Dialect.Adapt(given) + Dialect.CheckSuffix : null), use);
 }

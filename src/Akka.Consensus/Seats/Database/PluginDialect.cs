@@ -83,6 +83,10 @@ internal abstract class PluginDialect
         return $"SELECT DISTINCT {id}, '' FROM {NameOf(table)} WHERE {id} > 'akka-cons' AND {id} < 'akka-cont'";
     }
 
+    /// <summary>A query that is 1 if the journal has an event of this serializer, and otherwise 0.</summary>
+    public string HasEventOf(JournalNames table, int serializer) => string.Create(CultureInfo.InvariantCulture,
+        $"SELECT CASE WHEN EXISTS (SELECT 1 FROM {NameOf(table)} WHERE {Quote(table.Serializer!)} = {serializer}) THEN 1 ELSE 0 END");
+
     /// <summary>The payload column, if it holds fewer bytes than a piece may have; otherwise null.</summary>
     public virtual ShortColumn? FindShortColumn(DbConnection connection, JournalNames table) => null;
 
@@ -90,12 +94,15 @@ internal abstract class PluginDialect
         $"CREATE UNIQUE INDEX {Quote($"{table.Table}_unique")} ON {NameOf(table)} "
         + $"({Quote(table.PersistenceId)}, {Quote(table.SequenceNumber)})";
 
-    /// <summary>Why a commit could be lost, which refuses a start; null if it cannot.</summary>
+    /// <summary>Why the database cannot hold seats, although it may keep its commits; null if it can.</summary>
+    public virtual string? FindSeatObstacle(DbConnection connection) => null;
+
+    /// <inheritdoc cref="DurabilityCheck.FindLoss"/>
     /// <param name="connection">The database.</param>
     /// <param name="assumeDurable">Whether the operator vouches for its storage.</param>
     public abstract string? FindLoss(DbConnection connection, bool assumeDurable);
 
-    /// <summary>How a database that syncs each commit can still lose one. It refuses a seat, unless the operator vouches for it.</summary>
+    /// <inheritdoc cref="DurabilityCheck.FindRisk"/>
     public virtual string? FindLossRisk(DbConnection connection) => null;
 
     public virtual string? FindTableFault(DbConnection connection, JournalNames table) => null;

@@ -6,6 +6,9 @@ namespace Akka.Consensus.Seats.Database;
 /// <summary>PostgreSQL, through Npgsql.</summary>
 internal sealed class PostgresDialect : PluginDialect
 {
+    /// <summary>Whether the votes are prepared transactions.</summary>
+    public bool IsPrepared { get; init; }
+
     public override string VoterPool => $"{Application};Minimum Pool Size=0;No Reset On Close=true";
 
     public override string HasStandby =>
@@ -42,7 +45,12 @@ internal sealed class PostgresDialect : PluginDialect
         WHERE i.indrelid = to_regclass({Literal(NameOf(table))}) AND i.indisunique AND i.indisvalid AND i.indpred IS NULL
         """;
 
-    public override string? FindLoss(DbConnection connection, bool assumeDurable) => PostgresChecks.FindLoss(connection, assumeDurable);
+    public override string? FindSeatObstacle(DbConnection connection) => connection.Query("SELECT pg_is_in_recovery()") is true
+        ? "is on a standby server. Connect to the primary. A failover is safe only to a synchronous standby."
+        : null;
+
+    public override string? FindLoss(DbConnection connection, bool assumeDurable) =>
+        PostgresChecks.FindLoss(connection, assumeDurable, IsPrepared);
 
     public override string? FindLossRisk(DbConnection connection) => PostgresChecks.FindLossRisk(connection);
 

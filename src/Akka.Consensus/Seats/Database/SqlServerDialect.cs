@@ -53,12 +53,14 @@ internal sealed class SqlServerDialect : PluginDialect
     public override ShortColumn? FindShortColumn(DbConnection connection, JournalNames table) =>
         ShortColumnOf(connection, table, ReadPayloadLimit(table), nullability => WidenPayload(table, nullability));
 
-    public override string? FindLoss(DbConnection connection, bool assumeDurable)
+    public override string? FindLoss(DbConnection connection, bool assumeDurable) => Text(connection, ReadDelayedDurability) is "FORCED"
+        ? $"must sync every commit, but its delayed durability is FORCED. Change that: {DisableDelayedDurability}"
+        : null;
+
+    public override string? FindSeatObstacle(DbConnection connection)
     {
         if (Text(connection, ReadUpdateability) is "READ_ONLY")
             return $"is read-only, as a secondary replica is. {UsePrimary}";
-        if (Text(connection, ReadDelayedDurability) is "FORCED")
-            return $"must sync every commit, but its delayed durability is FORCED. Change that: {DisableDelayedDurability}";
 
         // Without row versions, the parts of one statement see different moments.
         return Text(connection, ReadSnapshotReads) is "0"

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Akka.Consensus.Journal;
 
 namespace Akka.Consensus.Seats.Database;
 
@@ -30,18 +29,20 @@ internal sealed class SqliteDialect : PluginDialect
         WHERE i."unique" AND NOT i.partial
         """;
 
-    // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
     public override string? FindLoss(DbConnection connection, bool assumeDurable)
     {
+        if (IsOnNetwork(connection.DataSource))
+        {
+            return assumeDurable ? null : $"is the file '{connection.DataSource}' on a network share. SQLite needs WAL mode to keep each "
+                + $"commit, and that does not work across hosts. Use a local disk, or a database server. {DurabilityCheck.WaiverHint}";
+        }
+
+        // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
         var (mode, synchronous) = (connection.Query("PRAGMA journal_mode=WAL"), connection.Query("PRAGMA synchronous"));
         return mode is "wal" && synchronous is long and >= SynchronousFull ? null
             : $"must be a file that syncs every commit, but its journal_mode is '{mode}' and synchronous is {synchronous}. Name a file "
             + "on a local disk in its connection-string.";
     }
-
-    public override string? FindLossRisk(DbConnection connection) => !IsOnNetwork(connection.DataSource) ? null
-        : $"is the file '{connection.DataSource}' on a network share. SQLite's WAL mode does not work across hosts, so processes on "
-        + $"two hosts can corrupt the file. Use a local disk, or a database server. {JournalSettings.AssumeDurableHint}";
 
     // On Windows, DriveInfo takes only paths with a drive letter. Elsewhere it describes the file system of any path.
     private static bool IsOnNetwork(string file) => Path.IsPathRooted(file)

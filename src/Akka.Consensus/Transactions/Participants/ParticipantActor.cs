@@ -51,7 +51,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Checks = new ParticipantChecks(Context, this, Role, Reports);
         _owners = new VoteOwners(Role);
         Traces = new BranchTraces(Role, WhenDurable);
-        OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings);
+        OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings) { Checks = Checks };
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<TestKitSetup>().Value?.MovableJournal is { } shared)
             JournalPluginId = shared;
         int? interval = SnapshotStores.IsChosen(Context.System.Settings.Config) ? Wiring.Settings.ParticipantSnapshotInterval : null;
@@ -220,7 +220,11 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (IsRecovering)
-            return OwnRecovery.Intercept(message) is not { } passed || base.AroundReceive(receive, passed);
+        {
+            var passed = Checks.Resume(message) ?? Checks.AwaitDatabases(OwnRecovery.Intercept(message));
+            return passed is null || base.AroundReceive(receive, passed);
+        }
+
         if (message is WriteMessageRejected rejected && OwnJournal.Awaits(rejected.Persistent.Payload))
             Context.Stop(Self); // an override of OnPersistRejected need not call its base
 
@@ -374,6 +378,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                 if (turn.Owner == this)
                     turn.Go();
                 return true;
+            case DatabasesChecked: // of an instance that has failed meanwhile
+                return true;
             case Packet packet when !Wiring.Authorizes(packet, Sender):
                 // After a rebalancing, another process may return a message of this node's coordinator, which repeats it.
                 if (packet.From != new RoleAddress(Core.Role.Coordinator, Wiring.Settings.NodeId.Value))
@@ -409,7 +415,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <returns>Whether the participant may start.</returns>
     private bool CheckState()
     {
-        var ofJournal = Checks.JudgeJournal(Wiring.Settings.IsForDevelopment);
+        var ofJournal = Checks.JudgeJournal(Wiring.Settings.IsForDevelopment, OwnRecovery.HasTransactions);
         var result = OwnRecovery.Complete(ofJournal.And(Checks.JudgeShard()));
         if (result.Problem is not null)
         {

@@ -1,7 +1,9 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Transactions.Runtime;
+using Akka.Event;
 using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;
@@ -9,7 +11,33 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Finds the setups in which a participant would lose a vote, miss a decision, or run twice.</summary>
 internal sealed class ParticipantChecks(IActorContext context, IPersistentIdentity actor, ParticipantRole role, ParticipantReports reports)
 {
+    private PluginWatches? _databases;
+
+    /// <summary>Why a snapshot may be lost although the journal is not; null if there is no sign of that.</summary>
+    public string? SnapshotLoss => _databases?.Snapshots?.Problem;
+
     private ParticipantProblems Problems => reports.Problems;
+
+    public static bool IsSqliteInMemory(Config? plugin) => (plugin?.GetString("connection-string") ?? "").Split(';', '?', '&')
+        .Select(part => part.Replace(" ", "", StringComparison.Ordinal).ToUpperInvariant())
+        .Any(part => part is "MODE=MEMORY" || part.EndsWith(":MEMORY:", StringComparison.Ordinal));
+
+    /// <summary>Holds back the end of a recovery until this process has checked the databases. An outage fails the recovery.</summary>
+    /// <returns>The message for Akka's recovery; null for none.</returns>
+    public object? AwaitDatabases(object? message)
+    {
+        if (message is not RecoverySuccess)
+            return message;
+        var check = (_databases = PluginWatches.Of(context.System, actor)).CheckOnceAsync();
+        if (check.IsCompletedSuccessfully)
+            return message;
+        check.PipeTo(context.Self, success: () => new DatabasesChecked(this, message),
+            failure: cause => new DatabasesChecked(this, new ReplayMessagesFailure(cause)));
+        return null;
+    }
+
+    /// <returns>What <see cref="AwaitDatabases"/> has held back; null for any other message.</returns>
+    public object? Resume(object message) => message is DatabasesChecked done && done.Owner == this ? done.End : null;
 
     // EnlistEntity cannot try the extractor with the application's other messages.
     public RecoveryResult JudgeShard() => MovableParticipants.IsInOtherShard(context.Self)
@@ -17,8 +45,12 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
             + "other messages to different shards, so an entity can run twice. Let ShardId depend only on the entity id.")
         : RecoveryResult.Sound;
 
-    public RecoveryResult JudgeJournal(bool isForDevelopment)
+    /// <param name="isForDevelopment">Whether the node runs in development mode.</param>
+    /// <param name="hasHistory">Whether this participant has stored anything, which it may have to finish.</param>
+    public RecoveryResult JudgeJournal(bool isForDevelopment, bool hasHistory)
     {
+        if (!hasHistory && _databases?.Journal?.FirstUseRefusal is { } refusal)
+            return RecoveryResult.Unusable(refusal);
         var config = context.System.Settings.Config;
         var plugin = OperationAdapters.JournalOf(actor, config);
         var type = config.GetString($"{plugin}.class", "");
@@ -29,7 +61,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
                 + $"could both vote. {ReplayCheck.FencingRemedy}");
         }
         else if (type.Contains("MemoryJournal", StringComparison.Ordinal)
-            || IsSqliteInMemory(config.GetString($"{plugin}.connection-string", "")))
+            || IsSqliteInMemory(config.GetConfig(plugin)))
         {
             role.MayHaveLostVotes = true;
             if (isForDevelopment || context.System.Settings.Setup.Get<TestKitSetup>().HasValue)
@@ -51,12 +83,13 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
                 + "its decision would be lost if the actor moved. Use EnlistEntity or EnlistSingleton.");
         }
 
+        _databases?.Journal?.RequireDurable();
+        _databases?.Snapshots?.Refresh();
         var operation = wiring.Read(prepare.Operation);
         obstacle = wiring.OperationChecks.FindUnknownMember(prepare.Operation, operation);
         return operation;
     }
-
-    private static bool IsSqliteInMemory(string connection) => connection.Split(';', '?', '&')
-        .Select(part => part.Replace(" ", "", StringComparison.Ordinal).ToUpperInvariant())
-        .Any(part => part is "MODE=MEMORY" || part.EndsWith(":MEMORY:", StringComparison.Ordinal));
 }
+
+/// <summary>Ends the recovery of one instance of a participant.</summary>
+internal sealed record DatabasesChecked(ParticipantChecks Owner, object End) : INoSerializationVerificationNeeded, IDeadLetterSuppression;

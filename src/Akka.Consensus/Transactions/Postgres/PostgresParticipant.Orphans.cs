@@ -16,6 +16,8 @@ public sealed partial class PostgresParticipant
 
     private protected override void Take(Packet packet)
     {
+        if (!_hasBegun && _durability?.FirstUseRefusal is { } refusal)
+            Reports.ReportSilence($"refuses to start. {refusal}");
         if (packet.Message is not ITransactionMessage { Transaction: var transaction } || !Role.IsNew(transaction))
         {
             base.Take(packet);

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
+using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 
@@ -45,7 +46,8 @@ internal delegate Task<(ParticipantRefusal? Refusal, object? Result)> SqlOperati
 /// provider and connection initializer. If the server refuses it, or if the data source is not an <c>NpgsqlDataSource</c> of Npgsql 8 to
 /// 11, the participant warns, and the decision keeps waiting for the pool.</para>
 /// <para>Replicate the database synchronously, or a failover can lose a prepared transaction. The participant cannot notice that loss after
-/// it has sent <c>COMMIT PREPARED</c>, or if it restarts between the decision and that statement.</para>
+/// it has sent <c>COMMIT PREPARED</c>, or if it restarts between the decision and that statement. So an asynchronous standby refuses the
+/// first participant of a database, and later degrades health. With <c>fsync</c> off, it votes no. <c>AssumeDurable</c> waives both.</para>
 /// </remarks>
 [SuppressMessage("Design", "CA1001",
     Justification = "Nothing has a timer, or is waited for by its handle; and what is under way may outlive the actor.")]
@@ -71,6 +73,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private readonly SemaphoreSlim _preparers = new(MaxPreparing);
     private readonly SemaphoreSlim _enders = new(MaxEnding);
     private readonly CancellationTokenSource _stopping = new();
+    private readonly DatabaseWatch? _durability;
     private bool _hasBegun;
 
     /// <summary>Creates a participant. Use <see cref="Props"/> instead.</summary>
@@ -87,6 +90,11 @@ public sealed partial class PostgresParticipant : ParticipantActor
         _execute = execute;
         _prepared = new PreparedTransactions(database, _decisions, persistenceId);
         OwnRecovery.State = _incarnations;
+        if (DatabaseWatch.Applies(Context.System))
+        {
+            _durability = new DatabaseWatch(Context.System, new ParticipantDatabase(_decisions, persistenceId, _stopping.Token),
+                new DurabilityCheck(new PostgresDialect { IsPrepared = true }, Wiring.Settings.Journal.AssumeDurable));
+        }
     }
 
     /// <inheritdoc/>
@@ -141,6 +149,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         var inDoubt = Role.Branches.Where(b => b is { IsInDoubt: true, IsReadOnly: false }).Select(b => b.Transaction.Id).ToHashSet();
         InBackground(() => UntilDoneAsync("begin", async () =>
         {
+            await RequireAcceptedDatabaseAsync().ConfigureAwait(false);
             await _prepared.BeginIncarnationAsync(_stopping.Token).ConfigureAwait(false);
             return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_decisions, _stopping.Token).ConfigureAwait(false),
                 Found: await _prepared.ListAsync(_stopping.Token).ConfigureAwait(false));
@@ -168,6 +177,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     {
         if (!_hasBegun)
             return; // see GoOn
+        _durability?.RequireDurable();
         var name = _prepared.NameOf(id);
         if (_undoing.Contains(name) || _preparing.ContainsKey(id))
         {
@@ -228,6 +238,14 @@ public sealed partial class PostgresParticipant : ParticipantActor
     /// this one cannot vote. Other queries need only the journal.
     /// </summary>
     private protected override bool Ignores(Core.IMessage message) => !_hasBegun && message is ReceiptQuery { IsProbe: true };
+
+    /// <summary>It precedes the first incarnation, whose row would show that the database has been used.</summary>
+    private async Task RequireAcceptedDatabaseAsync()
+    {
+        await (_durability?.CheckOnceAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        if (_durability?.FirstUseRefusal is { } refusal)
+            throw new InvalidOperationException(refusal);
+    }
 
     /// <summary>
     /// Begins when all earlier attempts without a vote are rolled back. If one outlived a new attempt at the same transaction, the next

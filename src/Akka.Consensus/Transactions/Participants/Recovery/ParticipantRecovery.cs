@@ -45,6 +45,8 @@ internal sealed class ParticipantRecovery
         _search = new SnapshotSearch(actor, _scan, () => Entity?.AppliesFormerEvents != false);
     }
 
+    public required ParticipantChecks Checks { private get; init; }
+
     /// <summary>A subclass sets it in its constructor; null if the journal has only votes.</summary>
     public IParticipantState? State { get; set; }
 
@@ -60,7 +62,7 @@ internal sealed class ParticipantRecovery
     public string? UnreadData => _result.MayTakeSnapshots ? null : _result.Problem;
 
     /// <summary>Why the application may not delete events that a checkpoint replaces; null if it may.</summary>
-    public string? NeedForEvents => _result.Problem ?? SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId);
+    public string? NeedForEvents => _result.Problem ?? SnapshotWeakness;
 
     /// <summary>Why the application may not delete events at all; null if it may.</summary>
     public string? NeedForFence => _role.StableName is null || AwaitsRollback ? null
@@ -90,6 +92,9 @@ internal sealed class ParticipantRecovery
     public bool WantsSnapshot => Entity?.IsAudited == true || (_result.Problem is null ? _search.HasRun : IsLossAccepted);
 
     private bool IsLossAccepted => _settings.AcceptsMissingEvents.Contains(_actor.PersistenceId);
+
+    private string? SnapshotWeakness =>
+        SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId) ?? Checks.SnapshotLoss;
 
     private IEntityState? Entity => State as IEntityState;
 
@@ -280,7 +285,7 @@ internal sealed class ParticipantRecovery
         var isMovable = _role.StableName is not null;
         if (isMovable && _settings.PruneEventsAfter is null)
             return RecoveryResult.KeepsEvents;
-        if (SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId) is not { } weakness)
+        if (SnapshotWeakness is not { } weakness)
             return RecoveryResult.Sound;
         if (!_role.MayHaveLostVotes) // an in-memory journal has its own warning
             Warn($"Participants of transactions delete no events, because {weakness}");
