@@ -1,4 +1,5 @@
 using System.Reflection;
+using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Cli;
 
@@ -33,6 +34,7 @@ internal static class Failures
             : $"{failure.Message.TrimEnd('.')}. Cause: {cause.Message}";
     }
 
-    /// <summary>Writes a message on one line. Line breaks in it become spaces.</summary>
-    public static void Warn(string message) => Terminal.Error.Line($"akka-consensus: {message.Trim().ReplaceLineEndings(" ")}");
+    /// <summary>Writes a message on one line. Line breaks in it become spaces. It may quote any input, so secrets are hidden.</summary>
+    public static void Warn(string message) =>
+        Terminal.Error.Line($"akka-consensus: {SecretText.Hide(message).Trim().ReplaceLineEndings(" ")}");
 }

@@ -1,6 +1,7 @@
 namespace Akka.Consensus.Hosting;
 
 /// <summary>Options of mutual TLS. A null property keeps the HOCON setting below <c>akka.consensus.tls</c>.</summary>
+/// <remarks>In place of a file's path, a property may have its content: PEM text, or the file in base64.</remarks>
 public sealed class ConsensusTlsOptions
 {
     /// <summary>This process's certificate file, PEM or PKCS#12. It enables TLS; addresses then begin with <c>akka.ssl.tcp</c>.</summary>

@@ -114,7 +114,7 @@ internal sealed class HostSetup : Setup
         var present = OverAkkasDefaults(defaults, own).SafeWithFallback(own).SafeWithFallback(defaults)
             .SafeWithFallback(Consensus.DefaultConfig());
         var config = _overrides.Aggregate(present, (lower, settings) => settings(present).SafeWithFallback(lower));
-        return Identify(config).SafeWithFallback(config);
+        return Identify(config).SafeWithFallback(ConfigLog.TakeOver(config)).SafeWithFallback(config);
     }
 
     /// <summary>An application that has added all of Akka's reference configuration has not chosen the values in it.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using Akka.Consensus.Security;
 using Microsoft.Extensions.Configuration;
 
 namespace Akka.Consensus.Hosting;
@@ -30,6 +31,9 @@ internal static class OptionsBinder
         {
             var property = known.Find(p => p.Name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase))
                 ?? throw Refuse(entry, $"is not an option. The options are {string.Join(", ", known.Select(p => p.Name))}");
+            if (!Secrets.MayBeSecret(property.Name) && property.PropertyType != typeof(ConsensusTlsOptions)
+                && entry.AsEnumerable().Any(given => SecretText.IsIn(given.Value ?? "")))
+                throw Secrets.Stray(entry.Path);
             property.SetValue(targets.First(property.DeclaringType!.IsInstanceOfType), ValueOf(entry, property));
         }
 
@@ -81,14 +85,16 @@ internal static class OptionsBinder
     }
 
     private static bool SwitchOf(IConfigurationSection entry, string text) =>
-        SettingValues.ParseSwitch(text) ?? throw Refuse(entry, $"is '{text}', but must be true or false");
+        SettingValues.ParseSwitch(text) ?? throw Refuse(entry, $"is '{SecretText.OfShortValue(text)}', but must be true or false");
 
     private static int NumberOf(IConfigurationSection entry, string text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : throw Refuse(entry,
-            $"is '{text}', but must be a number");
+            $"is '{SecretText.OfShortValue(text)}', but must be a number");
 
     private static TimeSpan DurationOf(IConfigurationSection entry, string text) =>
-        SettingValues.ParseDuration(text) ?? throw Refuse(entry, $"is '{text}', which is not a duration; {SettingValues.DurationHint}");
+        SettingValues.ParseDuration(text)
+        ?? throw Refuse(entry, $"is '{SecretText.OfShortValue(text)}', which is not a duration; {SettingValues.DurationHint}");
 
-    private static ConsensusConfigurationException Refuse(IConfigurationSection entry, string problem) => new($"{entry.Path} {problem}.");
+    private static ConsensusConfigurationException Refuse(IConfigurationSection entry, string problem) =>
+        new($"{entry.Path[..^entry.Key.Length]}{SecretText.OfName(entry.Key)} {problem}.");
 }

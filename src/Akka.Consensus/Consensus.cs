@@ -28,6 +28,7 @@ public sealed class Consensus : IExtension
         system.Settings.InjectTopLevelFallback(DefaultConfig());
         system.Settings.InjectTopLevelFallback(SqlPluginDefaults.For(system.Settings.Config));
         Settings = ConsensusSettings.Create(system.Settings.Config);
+        ConfigLog.Write(system);
         HostCheck.Run(system);
         var unexpanded = DataDirectoryPath.Warnings(system.Settings.Config, "data-dir", "witness-dir");
         foreach (var warning in UnknownKeys.Warnings(system.Settings.Config).Concat(unexpanded))
@@ -130,7 +131,7 @@ public sealed class Consensus : IExtension
     /// Adds a node's id and cluster roles to the configuration that creates its ActorSystem. A node with <c>akka.consensus.name</c> needs
     /// this: its id is read from its data directory, or generated if the directory is empty. So does a node with
     /// <c>akka.consensus.in-database</c>: each call chooses a seat for one ActorSystem. <c>WithConsensus</c> and
-    /// <c>akka-consensus node</c> call it.
+    /// <c>akka-consensus node</c> call it. It also keeps secrets out of the log of <c>akka.log-config-on-start</c>.
     /// </summary>
     /// <exception cref="ConsensusConfigurationException">The name is invalid, or the data directory belongs to another node.</exception>
     /// <exception cref="JournalException">The data directory or the database cannot be used.</exception>
@@ -143,7 +144,8 @@ public sealed class Consensus : IExtension
     {
         ArgumentNullException.ThrowIfNull(config);
         ArgumentNullException.ThrowIfNull(setup);
-        return NodeSetup.Of(config).Identify(setup) is { IsEmpty: false } own ? own.WithFallback(config) : config;
+        var own = NodeSetup.Of(config).Identify(setup).SafeWithFallback(ConfigLog.TakeOver(config));
+        return own.IsEmpty ? config : own.WithFallback(config);
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ using static Akka.Consensus.SettingRanges;
 namespace Akka.Consensus;
 
 /// <summary>A setting below <c>akka.consensus</c> is invalid. The message names the key and what to set.</summary>
-public sealed class ConsensusConfigurationException(string message) : Exception(message);
+public sealed class ConsensusConfigurationException(string message) : Exception(Security.SecretText.Hide(message ?? ""));
 
 // To add a setting:
 // 1. Add the key to reference.conf, because a node refuses keys that this file lacks. Name it in docs/reference/configuration.md.
@@ -251,6 +251,7 @@ internal sealed class ConsensusSettings
     public static ConsensusSettings Create(Config system)
     {
         UnknownKeys.Refuse(system.GetConfig("akka.consensus"), ReferenceConfig.Read().GetConfig("akka.consensus"));
+        Secrets.RefuseStray(system.GetConfig("akka.consensus"));
         var settings = new ConsensusSettings(system);
         SettingChecks.CheckValues(settings);
         SettingChecks.CheckFrameSize(settings, system);

@@ -1,16 +1,50 @@
 using Akka.Configuration;
+using Akka.Consensus.Security;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Tls;
 
 namespace Akka.Consensus;
 
-/// <summary>Finds mistakes in the operator secret and the group key. No message shows a secret.</summary>
+/// <summary>Knows which settings are secrets, and finds mistakes in them. No message shows a secret.</summary>
 internal static class Secrets
 {
     public const string OperatorKey = "operator-secret";
     public const string GroupKeyKey = "group-key";
     public const string AcceptedKey = "accepted-group-key";
 
-    private const int MinLength = 16;
+    private const string Section = "akka.consensus.";
+    private const int MinLength = SecretText.MinLength;
+
+    private static readonly string[] TlsSources = ["tls.certificate", "tls.key", "tls.authority"];
+    private static readonly string[] Values = [OperatorKey, GroupKeyKey, AcceptedKey, "tls.password", "journal.connection-string"];
+    private static readonly string[] Endings = ["key", "secret", "password", "token", "connectionstring", "certificate", "authority"];
+
+    /// <summary>Whether the name of any setting, also of Akka or the application, suggests a secret.</summary>
+    public static bool MayBeSecret(string name) => Letters(name) is var letters
+        && Array.Exists(Endings, ending => letters.EndsWith(ending, StringComparison.Ordinal));
+
+    /// <summary>The first of our settings that contains a secret; null if there is none.</summary>
+    public static string? FindGiven(Config system) => Values.Where(key => system.GetString(Section + key) is [_, ..])
+        .Concat(TlsSources.Where(key => system.GetString(Section + key) is { } text
+            && CertificateSource.IsContent(text) && SecretText.IsIn(text)))
+        .Select(key => Section + key).FirstOrDefault();
+
+    /// <summary>Refuses a secret in another setting, whose value would appear in logs, in the console and on other nodes.</summary>
+    /// <param name="consensus">The section <c>akka.consensus</c>.</param>
+    public static void RefuseStray(Config consensus)
+    {
+        // A persistence id may be a hash in base64.
+        string[] exempt = [.. Values, .. TlsSources, "transactions.accept-missing-events"];
+        foreach (var (key, value) in consensus.Leaves().ExceptBy(exempt, leaf => leaf.Path))
+        {
+            if (value.GetArray().Append(value).Any(item => SecretText.IsIn(item.GetString() ?? "")))
+                throw Stray(Section + key);
+        }
+    }
+
+    /// <summary>The refusal of a secret in this setting.</summary>
+    public static ConsensusConfigurationException Stray(string setting) =>
+        new($"{setting} contains a key or a password, but is no setting for a secret. Move the value to the right setting.");
 
     /// <summary>The secret that is in effect; empty if there is none.</summary>
     public static string TextOf(Config system, string key) => key == GroupKeyKey

@@ -32,13 +32,13 @@ internal static class SettingRanges
 
     public static int AtLeast(int least, Config config, string key)
     {
-        var value = Read(key, () => config.GetInt(key));
+        var value = Read(key, () => Short(config, key).GetInt(key));
         return value >= least ? value : throw new ConsensusConfigurationException($"{Section}{key} must be at least {least}.");
     }
 
     public static int Bytes(Config config, string key)
     {
-        var value = Read(key, () => config.GetByteSize(key, null)) ?? 0;
+        var value = Read(key, () => Short(config, key).GetByteSize(key, null)) ?? 0;
         return value is > 0 and <= MaxBytes
             ? (int)value
             : throw new ConsensusConfigurationException($"akka.consensus.{key} must be a size such as 64k, and at most 1g.");
@@ -60,4 +60,8 @@ internal static class SettingRanges
             throw new ConsensusConfigurationException($"{Section}{key} cannot be read: {unreadable.Message}");
         }
     }
+
+    /// <summary>The error of a number's parser would quote a secret that was put there by mistake.</summary>
+    private static Config Short(Config config, string key) =>
+        config.GetString(key)?.Length >= Security.SecretText.MinLength ? throw new FormatException("It is too long for a number.") : config;
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Akka.Consensus.Security;
 
 namespace Akka.Consensus;
 
@@ -56,14 +57,15 @@ internal static class SettingValues
     public static TimeSpan GetDuration(this Config config, string key, string section = "") =>
         (config.GetString(key, "") ?? "") is var text && (ParseDuration(text) ?? ParseDuration(text + "ms")) is { } duration
             ? duration
-            : throw new ConsensusConfigurationException($"{section}{key} is '{text}', which is not a duration; {DurationHint}.");
+            : throw new ConsensusConfigurationException(
+                $"{section}{key} is '{SecretText.OfShortValue(text)}', which is not a duration; {DurationHint}.");
 
     /// <summary>Reads a switch from HOCON; off if it is not set.</summary>
     /// <exception cref="ConsensusConfigurationException">The value is not a switch.</exception>
     public static bool GetSwitch(this Config config, string key, string section = "") =>
         config.GetString(key, "off") is var text && ParseSwitch(text ?? "") is { } isOn
             ? isOn
-            : throw new ConsensusConfigurationException($"{section}{key} is '{text}', but must be on or off.");
+            : throw new ConsensusConfigurationException($"{section}{key} is '{SecretText.OfShortValue(text)}', but must be on or off.");
 
     /// <summary>Reads a list from HOCON. One text with commas counts too, because an environment variable cannot be a list.</summary>
     public static IEnumerable<string> GetItems(this Config config, string key) =>

@@ -24,7 +24,8 @@ internal static class UnknownKeys
             if (keys.Contains(key) || Unchecked.Any(f => key == f || key.StartsWith(f + ".", StringComparison.Ordinal)))
                 continue;
             throw new ConsensusConfigurationException(
-                $"akka.consensus.{key} is not a setting. Correct or remove it. The library's reference.conf lists all settings.");
+                $"akka.consensus.{Security.SecretText.OfName(key)} is not a setting. Correct or remove it. The library's reference.conf "
+                + "lists all settings.");
         }
     }
 

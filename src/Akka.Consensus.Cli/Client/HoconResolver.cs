@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Akka.Configuration;
+using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Cli;
 
@@ -49,12 +50,12 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
             return value;
         if (int.TryParse(usual, CultureInfo.InvariantCulture, out var number)
             && (number != 0 || entry.Key.EndsWith("port", StringComparison.Ordinal)))
-            throw Error(entry, $"'{text}' is not a number");
+            throw Error(entry, $"'{SecretText.OfShortValue(text)}' is not a number");
         if (SettingValues.ParseDuration(usual) is not { Ticks: > 0 })
             return value;
         return SettingValues.ParseDuration(text) is { } duration
             ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds}ms")
-            : throw Error(entry, $"'{text}' is not a duration; {SettingValues.DurationHint}");
+            : throw Error(entry, $"'{SecretText.OfShortValue(text)}' is not a duration; {SettingValues.DurationHint}");
     }
 
     /// <returns>The text of a single value; null for a list or an object.</returns>
@@ -73,7 +74,7 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
     }
 
     private static CliException Error(HoconEntry entry, string problem) =>
-        HoconSource.Error(entry.File, $"line {entry.Line}: {entry.Key}: {problem}.");
+        HoconSource.Error(entry.File, $"line {entry.Line}: {SecretText.OfName(entry.Key)}: {problem}.");
 
     /// <returns>Null if the value is only an optional substitution that stands for nothing. Then an earlier value stays.</returns>
     private string? ValueOf(int index)
@@ -99,8 +100,8 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
             ?? (variables(name) is { } variable ? SettingValues.Quoted(variable) : null);
         return value is not null || part.IsOptional
             ? value
-            : throw Error(entry,
-                $"{name} is neither a key of this file nor an environment variable. If it is optional, write ${{?{name}}}");
+            : throw Error(entry, Secrets.MayBeSecret(entry.Key) && SecretText.OfName(name) != name ? HoconValueText.Invalid
+                : $"{name} is neither a key of this file nor an environment variable. If it is optional, write ${{?{name}}}");
     }
 
     private string? Find(int index, string name)

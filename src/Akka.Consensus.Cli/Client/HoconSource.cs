@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Cli;
 
@@ -99,6 +100,13 @@ internal sealed partial class HoconSource
         var (key, appends) = (prefix + PathOf(name), TryTake("+="));
         var isAssigned = appends || TryTake("=") || TryTake(":");
         SkipBlank(andCommas: false);
+        if (!isAssigned && Next != '{' && IsRestOfSecret(name, begin))
+        {
+            _at = begin;
+            throw Error($"The value of {_entries[^1].Key} continues here. Put it in quotation marks, or in three of them if it has "
+                + "several lines");
+        }
+
         if (name == "include" && !isAssigned && Next != '{')
         {
             Include(prefix, depth);
@@ -106,7 +114,8 @@ internal sealed partial class HoconSource
         else if (name.Length == 0 || !(isAssigned || Next == '{'))
         {
             _at = begin;
-            throw Error(name.Length == 0 ? "A key is missing" : $"{key} has no value. Write {name} = VALUE");
+            throw Error(name.Length == 0 ? "A key is missing"
+                : $"{SecretText.OfName(key)} has no value. Write {SecretText.OfName(name)} = VALUE");
         }
         else if (!appends && TryTake("{"))
         {
@@ -119,6 +128,10 @@ internal sealed partial class HoconSource
             _entries.Add(new HoconEntry(_file, LineAt(begin), key, value) { Scope = _scope });
         }
     }
+
+    /// <summary>A comma or a line break ends an unquoted secret. Its rest would be read as a key, which errors show.</summary>
+    private bool IsRestOfSecret(string name, int begin) => name is not ("" or "include") && _entries is [.., var last]
+        && last.File == _file && Secrets.MayBeSecret(last.Key) && (last.Line == LineAt(begin) || SecretText.OfName(name) != name);
 
     private void Include(string prefix, int depth)
     {

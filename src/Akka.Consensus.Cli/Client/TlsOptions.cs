@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Configuration;
+using Akka.Consensus.Security;
 using Akka.Consensus.Tls;
 
 namespace Akka.Consensus.Cli;
@@ -86,7 +87,8 @@ internal sealed class TlsOptions
     {
         null or "OFF" or "FALSE" or "NO" or "0" => false,
         "ON" or "TRUE" or "YES" or "1" => true,
-        _ => throw new CliException($"{VariableOf(CheckNameKey)} is '{value}'. Set it to on or off.", ExitCodes.Usage),
+        _ => throw new CliException($"{VariableOf(CheckNameKey)} is '{SecretText.OfShortValue(value)}'. Set it to on or off.",
+            ExitCodes.Usage),
     };
 
     /// <summary>The section with all files, so that a missing one is not taken from another source; empty if no file is named.</summary>
@@ -94,7 +96,8 @@ internal sealed class TlsOptions
     {
         if (FileKeys.All(key => pathOf(key) is null))
             return Config.Empty;
-        var values = FileKeys.ToDictionary(key => key, key => pathOf(key) is { } path ? Path.GetFullPath(path) : "");
+        var values = FileKeys.ToDictionary(key => key, key => pathOf(key) is not { } path ? ""
+            : CertificateSource.IsContent(path) ? path : Path.GetFullPath(path));
         if (password is not null)
             values[PasswordKey] = password;
         return ConfigurationFactory.ParseString(string.Join('\n',
@@ -113,7 +116,7 @@ internal sealed class TlsOptions
 
     private static Option<string?> File(string key, string description) => new(OptionOf(key))
     {
-        Description = $"{description} [default: ${VariableOf(key)}]",
+        Description = $"{description}. A path, or PEM text [default: ${VariableOf(key)}]",
         HelpName = "FILE",
     };
 }

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Cli;
 /// <summary>Keeps other users out of a node's files.</summary>
 internal static class Permissions
 {
-    private static readonly string[] SecretKeys = ["password", "operator-secret", "group-key"];
+    private static readonly string[] SecretKeys = ["password", "operator-secret", "group-key", "PRIVATE KEY"];
 
     /// <summary>Makes the node's folder private. Files elsewhere may be shared on purpose, so they only cause a warning.</summary>
     /// <exception cref="CliException">Another user may have written the configuration in the folder.</exception>

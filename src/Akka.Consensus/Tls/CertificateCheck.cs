@@ -75,8 +75,8 @@ internal sealed class CertificateCheck
         if ((status & Foreign) != 0)
         {
             return CertificateFiles.IsRoot(certificate)
-                ? $"{Of(certificate)} is self-signed, and not issued by the CA in '{_settings.Authority}'"
-                : $"{Of(certificate)} was issued by '{certificate.Issuer}', and not by the CA in '{_settings.Authority}'";
+                ? $"{Of(certificate)} is self-signed, and not issued by the CA in {_settings.AuthoritySource.Place}"
+                : $"{Of(certificate)} was issued by '{certificate.Issuer}', and not by the CA in {_settings.AuthoritySource.Place}";
         }
 
         if (certificate.NotAfter < DateTime.Now)

@@ -16,8 +16,9 @@ internal sealed record Credentials(X509Certificate2 Own, X509Certificate2Collect
 
     /// <summary>That certificate in words, and when it expires.</summary>
     public (string Name, DateTime NotAfter) Expiry(TlsSettings settings) => (FirstToExpire.Equals(Own)
-        ? $"'{settings.Certificate}'"
-        : $"of the CA '{FirstToExpire.Subject}' in '{(Chain.Contains(FirstToExpire) ? settings.Certificate : settings.Authority)}'",
+        ? settings.CertificateSource.Place
+        : $"of the CA '{FirstToExpire.Subject}' in "
+            + (Chain.Contains(FirstToExpire) ? settings.CertificateSource : settings.AuthoritySource).Place,
         FirstToExpire.NotAfter);
 
     /// <exception cref="ConsensusConfigurationException">A file cannot be used.</exception>
@@ -110,15 +111,17 @@ internal sealed class Certificates
         _inform($"TLS: The changed certificate files are now in use. They expire on {renewed.FirstToExpire.NotAfter.ToUniversalTime():u}.");
     }
 
-    private string Digest() => string.Join(' ', new[] { _settings.Certificate, _settings.Key, _settings.Authority }.Select(DigestOf));
+    private string Digest() =>
+        $"{DigestOf(_settings.CertificateSource)} {(_settings.Key.Length > 0 ? DigestOf(_settings.KeySource) : "")} "
+        + DigestOf(_settings.AuthoritySource);
 
-    private static string DigestOf(string path)
+    private static string DigestOf(CertificateSource source)
     {
         try
         {
-            return path.Length == 0 ? "" : Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)));
+            return Convert.ToHexString(SHA256.HashData(source.ReadBytes()));
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (ConsensusConfigurationException)
         {
             return "unreadable";
         }

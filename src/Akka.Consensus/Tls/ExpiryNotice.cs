@@ -29,6 +29,7 @@ internal sealed class ExpiryNotice(Func<(string Name, DateTime NotAfter)> expiry
         if (left >= Notice)
             return;
         var verb = left > TimeSpan.Zero ? "expires" : "expired";
-        warn($"TLS: The certificate {name} {verb} on {notAfter.ToUniversalTime():u}. Replace the file to renew it.");
+        warn($"TLS: The certificate {name} {verb} on {notAfter.ToUniversalTime():u}. "
+            + "To renew it, replace its file. A certificate that is given as text needs a restart.");
     }
 }

@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Consensus.Tls;
 
-/// <summary>The TLS settings. Immutable.</summary>
+/// <summary>The TLS settings. Immutable. In place of a file, each may have its content: see <see cref="Tls.CertificateSource"/>.</summary>
 /// <param name="Certificate"><c>akka.consensus.tls.certificate</c>: the file with this process's own certificate.</param>
 /// <param name="Key">
 /// <c>akka.consensus.tls.key</c>: the file with its private key; empty if the certificate's file contains the key.
@@ -19,6 +19,12 @@ internal sealed record TlsSettings(
 
     /// <summary>Maps a setting's key to the name that its user knows, for error messages.</summary>
     public required Func<string, string> NameOf { get; init; }
+
+    public CertificateSource CertificateSource => new(Certificate, NameOf("certificate"));
+
+    public CertificateSource KeySource => new(Key, NameOf("key"));
+
+    public CertificateSource AuthoritySource => new(Authority, NameOf("authority"));
 
     /// <summary>Reads all files, so that mistakes are reported before anything starts.</summary>
     /// <param name="system">The ActorSystem's configuration.</param>

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Seats.Database;
 
@@ -15,9 +16,9 @@ internal static class ConnectionMistakes
         var words = WordsOf(failure);
         return failure switch
         {
-            ArgumentException or FormatException or NotSupportedException =>
+            ArgumentException or FormatException or KeyNotFoundException or NotSupportedException =>
                 $"The driver of '{provider}' does not accept the connection string of {owner}"
-                + (failure is not NotSupportedException && MayQuoteSecret(words, connectionString)
+                + (failure is not NotSupportedException && MayQuoteSecret(failure.Message, connectionString)
                     ? ". Its message is left out, because it may quote the password. Check the format, and the option after the password."
                     : $" ({words})."),
             DbException refusal when IsRefusedOption(refusal) =>
@@ -33,8 +34,28 @@ internal static class ConnectionMistakes
         };
     }
 
+    /// <summary>Finds a password that the driver would take for a part of a host, a user or a database, and quote in its errors.</summary>
+    /// <returns>The message; null if there is none.</returns>
+    public static string? FindStrayPassword(string owner, string? connectionString)
+    {
+        const string Form = "Write its options as in Host=db;Username=shop;Password=..., with semicolons between them.";
+        if (connectionString?.Split('=')[0].Contains("://", StringComparison.Ordinal) == true)
+            return $"The connection string of {owner} is a URL, which the driver does not accept. {Form}";
+        try
+        {
+            var options = new DbConnectionStringBuilder { ConnectionString = connectionString };
+            return options.Keys.Cast<string>().Any(key => !IsPassword(key) && SecretText.HasPassword($"{options[key]}"))
+                ? $"The connection string of {owner} has a password within another option. {Form}"
+                : null;
+        }
+        catch (ArgumentException)
+        {
+            return null; // the driver refuses it too
+        }
+    }
+
     /// <summary>An exception's message, to be put in parentheses.</summary>
-    public static string WordsOf(Exception failure) => failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
+    public static string WordsOf(Exception failure) => SecretText.Hide(failure.Message).ReplaceLineEndings(" ").TrimEnd('.', ' ');
 
     // PostgreSQL's codes for a parameter that is unknown, has an invalid value, or is fixed. PgBouncer has one code for all its errors.
     private static bool IsRefusedOption(DbException failure) => failure.SqlState is "42704" or "22023" or "55P02"
@@ -54,9 +75,9 @@ internal static class ConnectionMistakes
         static string[] Split(string text, char at) =>
             text.Split(at, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-        static bool IsPassword(string option) =>
-            Array.Exists(["password", "pwd", "psw"], key => option.Contains(key, StringComparison.OrdinalIgnoreCase));
-
         static bool HasPlainKey(string option) => option.Split('=') is [var key, _, ..] && key.All(c => char.IsLetter(c) || c is ' ');
     }
+
+    private static bool IsPassword(string option) =>
+        Array.Exists(["password", "pwd", "psw"], key => option.Contains(key, StringComparison.OrdinalIgnoreCase));
 }

@@ -88,6 +88,8 @@ internal sealed class PluginConnector
     /// <exception cref="ConsensusConfigurationException">The provider, the driver or the connection string cannot work.</exception>
     public TimedConnection Open(string? connectionString)
     {
+        if (ConnectionMistakes.FindStrayPassword(Owner, ConnectionString) is { } stray)
+            throw new ConsensusConfigurationException(stray);
         var type = Load("LinqToDB.Data.DataConnection, linq2db");
         var timed = new TimedConnection();
         try

@@ -90,7 +90,11 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
     {
         var isPermanent = cause is EntityStateException;
         if (isPermanent || !ParticipantFailures.IsRefusedByDatabase(cause))
-            Report(Id, $"The participant {Id} cannot recover. {cause.Message}", isPermanent, !isPermanent && JournalScan.IsOutage(cause));
+        {
+            // A driver quotes a connection string that it cannot read.
+            Report(Id, $"The participant {Id} cannot recover. {Security.SecretText.Hide(cause.Message)}", isPermanent,
+                !isPermanent && JournalScan.IsOutage(cause));
+        }
     }
 
     /// <summary>Logs a problem, which degrades health until the participant recovers without one.</summary>

@@ -38,7 +38,7 @@ internal sealed class ParticipantFailures(ExtendedActorSystem system) : IExtensi
     public static string Describe(string symptom, Exception cause)
     {
         var root = cause.GetBaseException();
-        return Shorten($"{symptom}. {root.GetType().Name}: {root.Message}");
+        return Shorten($"{symptom}. {root.GetType().Name}: {Security.SecretText.Hide(root.Message)}");
     }
 
     /// <summary>Whether a journal cannot read or write an id or an event, however often it tries.</summary>
