@@ -2,8 +2,10 @@ using System.Reflection;
 using System.Text.Json;
 using Akka.Actor;
 using Akka.Consensus.Serialization;
+using Akka.DependencyInjection;
 using Akka.Hosting;
 using Akka.Serialization;
+using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Hosting;
 
@@ -29,7 +31,8 @@ public static class JsonSerializerExtensions
     /// For an operation that loses data or changes its class, <c>ExecuteAsync</c> and <c>CommitAsync</c> throw an <c>ArgumentException</c>,
     /// and <c>TryChange</c> returns false. Such a result aborts its transaction. For a message, an event or a snapshot, the serializer
     /// throws a <c>SerializationException</c>. Mark a cache with <c>[JsonIgnore]</c> or <c>[NonSerialized]</c>.
-    /// <para>The host also fails to start if a type implements two markers that have separate serializers.</para>
+    /// <para>The host also fails to start if a type implements two markers that have separate serializers. A type of which no value can be
+    /// stored fails the start in the environments Development and Testing, and is logged as an error in any other.</para>
     /// </remarks>
     /// <typeparam name="TMarker">The marker interface. Generic types that implement it cannot be serialized.</typeparam>
     /// <param name="builder">The ActorSystem's builder.</param>
@@ -59,7 +62,27 @@ public static class JsonSerializerExtensions
             {
                 RequireNoClash((ExtendedActorSystem)system, identifier, manifests);
                 WarnIfReserved(system, identifier, marker);
+                JudgeTypes(system, manifests);
             });
+    }
+
+    /// <summary>
+    /// A deployment may never serialize such a type, or only read it from old events, so it must still start. Each write is refused there.
+    /// </summary>
+    private static void JudgeTypes(ActorSystem system, JsonManifests manifests)
+    {
+        var problems = manifests.Types
+            .Select(type => (system.Serialization.FindSerializerForType(type) as MarkedJsonSerializer)?.FindProblem(type))
+            .OfType<string>().Order(StringComparer.Ordinal).ToList();
+        if (problems is [])
+            return;
+        var message = $"The JSON serializer cannot store {problems.Count} of the types of {manifests.Marker.Name}. If such a type is never "
+            + $"stored or sent, remove the interface from it.{Environment.NewLine}{string.Join(Environment.NewLine, problems)}";
+        var environment = DependencyResolver.For(system).Resolver.GetService<IHostEnvironment>()?.EnvironmentName;
+        var refuses = system.Settings.Config.GetBoolean("akka.consensus.transactions.refuse-dropped-data", @default: true);
+        if (refuses && environment is not null && DevelopmentEnvironments.Include(environment))
+            throw new ConsensusConfigurationException(message);
+        system.ConsensusLog().Error("{0}", message);
     }
 
     private static void WarnIfReserved(ActorSystem system, int identifier, Type marker)

@@ -41,6 +41,9 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
         return loss;
     }
 
+    /// <inheritdoc cref="CheckedJson.FindProblem"/>
+    public string? FindProblem(Type type) => _json.FindProblem(type);
+
     public override object FromBinary(byte[] bytes, string manifest)
     {
         var type = manifests.TypeOf(manifest);
@@ -65,7 +68,7 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
         try
         {
             // The digests of requests depend on these bytes. The overload with a type would omit the $type of a polymorphic value.
-            return isChecked ? _json.Write(value, out loss) : JsonSerializer.SerializeToUtf8Bytes(value, _json.Options);
+            return isChecked ? _json.Write(value, out loss) : _json.WriteUnchecked(value);
         }
         catch (Exception failure)
         {

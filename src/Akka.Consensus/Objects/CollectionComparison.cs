@@ -124,19 +124,24 @@ internal static class CollectionComparison
             ? (type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments).SelectMany(TypesIn).Append(type)
             : [type];
 
-    private static (Type? Type, bool IsDefault, bool IsSorting) ComparerOf(object collection)
+    /// <summary>The comparer of a collection's items or keys; null if it has none.</summary>
+    public static (object? Comparer, bool IsSorting) FindComparer(object collection)
     {
         var type = collection.GetType();
         if (ObjectShape.Is(type, typeof(ReadOnlyDictionary<,>)) || ObjectShape.Is(type, typeof(ReadOnlySet<>)))
         {
             var inner = type.GetProperty(collection is IDictionary ? "Dictionary" : "Set", BindingFlags.Instance | BindingFlags.NonPublic);
-            return ComparerOf(inner!.GetValue(collection)!);
+            return FindComparer(inner!.GetValue(collection)!);
         }
 
         var property = Comparers.GetOrAdd(type, static type => type.GetProperty("Comparer") ?? type.GetProperty("KeyComparer"));
-        if (property?.GetValue(collection) is not { } comparer)
+        return (property?.GetValue(collection), property is not null && ObjectShape.Is(property.PropertyType, typeof(IComparer<>)));
+    }
+
+    private static (Type? Type, bool IsDefault, bool IsSorting) ComparerOf(object collection)
+    {
+        if (FindComparer(collection) is not ({ } comparer, var isSorting))
             return (null, IsDefault: true, IsSorting: false);
-        var isSorting = ObjectShape.Is(property.PropertyType, typeof(IComparer<>));
         if (ReferenceEquals(comparer, StringComparer.Ordinal))
             return ((isSorting ? comparer : EqualityComparer<string>.Default).GetType(), IsDefault: true, isSorting);
 

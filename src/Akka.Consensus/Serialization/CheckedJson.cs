@@ -19,6 +19,10 @@ internal sealed class CheckedJson
     [ThreadStatic]
     private static int _doubts;
 
+    // How many of those had a StandardComparer.
+    [ThreadStatic]
+    private static int _comparers;
+
     // While a state is written: its objects that can change in place.
     [ThreadStatic]
     private static HashSet<object>? _written;
@@ -40,7 +44,17 @@ internal sealed class CheckedJson
         _layouts = new(Options);
     }
 
+    private enum Check
+    {
+        None,
+        Value,
+        State,
+    }
+
+    /// <summary>The options for plain JSON.</summary>
     public JsonSerializerOptions Options { get; }
+
+    private JsonSerializerOptions ExtendedOptions => field ??= ExtendedJson.Extend(Options);
 
     // What the writer puts in place of half a surrogate pair.
     private static ReadOnlySpan<byte> Replacement => @"\uFFFD"u8;
@@ -51,8 +65,27 @@ internal sealed class CheckedJson
     /// <summary>Writes a value. One that is declared as <see cref="object"/> must be readable as its own type.</summary>
     /// <param name="value">The value.</param>
     /// <param name="loss">What would be lost, with the remedy; null for nothing.</param>
-    public byte[] Write<T>(T value, out string? loss) =>
-        Write(value, typeof(T) == typeof(object) ? value?.GetType() ?? typeof(T) : typeof(T), isState: false, out loss);
+    public byte[] Write<T>(T value, out string? loss) => Write(value, TypeOf(value), Check.Value, out loss);
+
+    /// <summary>Writes the same bytes as <see cref="Write{T}(T, out string?)"/>, for a caller that looks for a loss itself.</summary>
+    public byte[] WriteUnchecked<T>(T value) => Write(value, TypeOf(value), Check.None, out _);
+
+    /// <summary>Writes a value without <see cref="ExtendedJson"/>, and throws where System.Text.Json does.</summary>
+    /// <inheritdoc cref="Write{T}(T, out string?)"/>
+    public byte[] WritePlain<T>(T value, out string? loss)
+    {
+        var doubts = _doubts;
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(value, Options);
+        loss = FindLoss(value, TypeOf(value), Check.Value, bytes, Options, isDoubtful: _doubts != doubts);
+        return bytes;
+    }
+
+    /// <summary>Whether each value of a type has a form of <see cref="ExtendedJson"/>, because it is a union of records.</summary>
+    public bool IsNeverPlain(Type type) =>
+        _layouts.Of(type) is { NamedCases: { } named } union && named.Count == union.Info.UnionCases.Count;
+
+    /// <inheritdoc cref="JsonScan.IsExtended"/>
+    public bool IsExtended<T>(T value, ReadOnlySpan<byte> json) => new JsonScan(json, _layouts.Of(TypeOf(value))).IsExtended;
 
     /// <summary>Writes a state, which must come back exactly: a restart would otherwise change what later commands do.</summary>
     /// <param name="state">The state.</param>
@@ -62,7 +95,7 @@ internal sealed class CheckedJson
         _written = new(ReferenceEqualityComparer.Instance);
         try
         {
-            return Write(state, typeof(T), isState: true, out loss);
+            return Write(state, typeof(T), Check.State, out loss);
         }
         finally
         {
@@ -80,7 +113,7 @@ internal sealed class CheckedJson
     {
         var scan = new JsonScan(json, _layouts.Of(type));
         dropped = scan.Dropped;
-        return JsonSerializer.Deserialize(scan.Respell(), type, Options);
+        return JsonSerializer.Deserialize(scan.Respell(), type, scan.IsExtended ? ExtendedOptions : Options);
     }
 
     /// <summary>What <see cref="Read{T}"/> would drop; null for nothing, and for invalid JSON.</summary>
@@ -94,34 +127,80 @@ internal sealed class CheckedJson
         if (declared.IsArray)
             info.OnSerializing += value => _doubts += IsRepeated(value) ? 1 : 0;
         else if (info.Kind != JsonTypeInfoKind.Object)
-            info.OnSerializing += value => _doubts += IsRepeated(value) || !IsPlain(value) ? 1 : 0;
+            info.OnSerializing += WatchCollection;
         else if (!ObjectShape.Of(declared).IsReadOnly || !declared.IsSealed)
             info.OnSerializing += value => _doubts += value.GetType() != declared || IsRepeated(value) ? 1 : 0;
 
-        bool IsPlain(object collection) => CollectionComparison.IsPlain(collection, declared, isState: _written is not null);
+        void WatchCollection(object collection)
+        {
+            var isPlain = CollectionComparison.IsPlain(collection, declared, isState: _written is not null);
+            _doubts += IsRepeated(collection) || !isPlain ? 1 : 0;
+            _comparers += !isPlain && StandardComparer.Of(collection) is not null ? 1 : 0;
+        }
     }
 
     private static bool IsRepeated(object value) =>
         _written is not null && value is not Array { Length: 0 } && ObjectShape.Of(value.GetType()).ChangesInPlace && !_written.Add(value);
 
-    private byte[] Write<T>(T value, Type type, bool isState, out string? loss)
+    private static Type TypeOf<T>(T value) => typeof(T) == typeof(object) ? value?.GetType() ?? typeof(T) : typeof(T);
+
+    /// <summary>Writes plain JSON wherever that keeps the value, so that its bytes are the same in all releases.</summary>
+    private byte[] Write<T>(T value, Type type, Check check, out string? loss)
     {
-        var (check, doubts) = (CheckOf(type), _doubts);
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(value, Options);
-        var problem = check.Problem;
-        var isUndecided = check.IsUndecided || (isState && check.HasBytes);
-        if (problem is null && (isUndecided || _doubts != doubts || bytes.AsSpan().IndexOf(Replacement) >= 0))
-            problem = Compare(value, type, isState, bytes);
-        loss = ReadBack.Describe(type, problem);
-        return bytes;
+        // The plain writer would throw for most values of such a type.
+        if (CheckOf(type).MayHaveNoPlainForm && TryWriteExtended(value) is { } only && new JsonScan(only, _layouts.Of(type)).HasNoPlainForm)
+            return Judged(only, out loss);
+        var (doubts, comparers) = (_doubts, _comparers);
+        byte[] plain;
+        try
+        {
+            plain = JsonSerializer.SerializeToUtf8Bytes(value, Options);
+        }
+        catch (Exception failure) when (!ProcessFailure.Is(failure))
+        {
+            return Judged(JsonSerializer.SerializeToUtf8Bytes(value, ExtendedOptions), out loss);
+        }
+
+        // A constructor may restore the comparer, or the member's type may have no use for it. Only reading shows that.
+        var hasComparer = _comparers != comparers;
+        loss = check == Check.None && !hasComparer ? null : FindLoss(value, type, check, plain, Options, isDoubtful: _doubts != doubts);
+        if (loss is null || !hasComparer || TryWriteExtended(value) is not { } extended)
+            return plain;
+        loss = FindLoss(value, type, check, extended, ExtendedOptions, isDoubtful: true);
+        return loss is null ? extended : plain;
+
+        byte[] Judged(byte[] bytes, out string? found)
+        {
+            found = check == Check.None ? null : FindLoss(value, type, check, bytes, ExtendedOptions, isDoubtful: true);
+            return bytes;
+        }
     }
 
-    private string? Compare<T>(T value, Type type, bool isState, byte[] bytes)
+    private byte[]? TryWriteExtended<T>(T value)
     {
         try
         {
-            var (check, copy) = (CheckOf(type), Read(bytes, type));
-            Func<object, object?> again = read => Read(JsonSerializer.SerializeToUtf8Bytes((T)read, Options), type);
+            return JsonSerializer.SerializeToUtf8Bytes(value, ExtendedOptions);
+        }
+        catch (Exception failure) when (!ProcessFailure.Is(failure))
+        {
+            return null;
+        }
+    }
+
+    private string? FindLoss<T>(T value, Type type, Check check, byte[] bytes, JsonSerializerOptions writer, bool isDoubtful)
+    {
+        var (known, isState) = (CheckOf(type), check == Check.State);
+        isDoubtful |= known.IsUndecided || (isState && known.HasBytes) || bytes.AsSpan().IndexOf(Replacement) >= 0;
+        return ReadBack.Describe(type, known.Problem ?? (isDoubtful ? Compare(value, type, isState, bytes, writer) : null));
+    }
+
+    private string? Compare<T>(T value, Type type, bool isState, byte[] bytes, JsonSerializerOptions writer)
+    {
+        try
+        {
+            var (check, copy) = (CheckOf(type), Read(bytes, type, out _));
+            Func<object, object?> again = read => Read(JsonSerializer.SerializeToUtf8Bytes((T)read, writer), type, out _);
 
             // The box gives the comparison the declared type of the state.
             return isState
@@ -134,8 +213,6 @@ internal sealed class CheckedJson
             return $"It cannot be read. Change the type or the options, or add a JsonConverter. {unreadable.Message}";
         }
     }
-
-    private object? Read(byte[] bytes, Type type) => JsonSerializer.Deserialize(bytes, type, Options);
 
     private JsonTypeCheck CheckOf(Type type) => _types.GetOrAdd(type, static (type, json) => new(type, json.Options, json._lossless), this);
 }

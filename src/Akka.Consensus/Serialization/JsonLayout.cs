@@ -19,6 +19,9 @@ internal sealed class JsonLayout
         Members = [.. info.Properties.Where(property => !property.IsExtensionData).Select(property => new Member(property, this))];
         KeepsUnknownMembers = Members.Length < info.Properties.Count;
         Retired = RetiredMembersAttribute.PathsOf(info.Type);
+        (HasTypedKeys, MayNameComparer) = (ExtendedJson.HasTypedKeys(info), ExtendedJson.MayNameComparer(info));
+        NamedCases = ExtendedJson.NamedCasesOf(info);
+        IsFloatingPoint = info.Type == typeof(double) || info.Type == typeof(float) || info.Type == typeof(Half);
     }
 
     public JsonTypeInfo Info { get; }
@@ -30,6 +33,17 @@ internal sealed class JsonLayout
 
     /// <inheritdoc cref="RetiredMembersAttribute.PathsOf"/>
     public string[][] Retired { get; }
+
+    /// <inheritdoc cref="ExtendedJson.HasTypedKeys"/>
+    public bool HasTypedKeys { get; }
+
+    /// <inheritdoc cref="ExtendedJson.MayNameComparer"/>
+    public bool MayNameComparer { get; }
+
+    /// <inheritdoc cref="ExtendedJson.NamedCasesOf"/>
+    public Dictionary<string, Type>? NamedCases { get; }
+
+    public bool IsFloatingPoint { get; }
 
     /// <summary>The items of a collection, or the values of a dictionary.</summary>
     public JsonLayout Element => field ??= Of(Info.ElementType!);

@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Security;
@@ -28,7 +30,7 @@ internal ref struct JsonScan
     {
         _json = json;
         _options = layout.Info.Options;
-        if (layout.Info.Kind == JsonTypeInfoKind.None)
+        if (layout is { Info.Kind: JsonTypeInfoKind.None, IsFloatingPoint: false })
             return;
         try
         {
@@ -44,6 +46,12 @@ internal ref struct JsonScan
 
     /// <summary>The first member that has a value, and that the type neither has nor has retired; null if there is none.</summary>
     public DroppedMember? Dropped { get; private set; }
+
+    /// <summary>Whether it has a form of <see cref="ExtendedJson"/>, which the plain options cannot read.</summary>
+    public bool IsExtended { get; private set; }
+
+    /// <summary>Whether it has a typed key or the name of a union's case. No plain JSON could stand for this value.</summary>
+    public bool HasNoPlainForm { get; private set; }
 
     /// <summary>The JSON, with the type's own names in place of those that differ from them only in case.</summary>
     public readonly ReadOnlySpan<byte> Respell()
@@ -71,6 +79,9 @@ internal ref struct JsonScan
             reader.Read() && reader.TokenType is JsonTokenType.EndObject or JsonTokenType.EndArray,
         _ => false,
     };
+
+    private static bool IsNotFinite(ref Utf8JsonReader reader) =>
+        reader.ValueTextEquals("NaN"u8) || reader.ValueTextEquals("Infinity"u8) || reader.ValueTextEquals("-Infinity"u8);
 
     /// <summary>Moves to the name of the next member; false at the end of the object.</summary>
     private static bool NextName(ref Utf8JsonReader reader) => reader.Read() && reader.TokenType == JsonTokenType.PropertyName;
@@ -147,6 +158,8 @@ internal ref struct JsonScan
     /// <summary>Moves from the first token of a value to its last.</summary>
     private void Value(ref Utf8JsonReader reader, JsonLayout? layout, string parent)
     {
+        if (reader.TokenType == JsonTokenType.String && layout?.IsFloatingPoint == true)
+            IsExtended |= !_options.NumberHandling.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals) && IsNotFinite(ref reader);
         if (reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
             return;
         var isArray = reader.TokenType == JsonTokenType.StartArray;
@@ -167,11 +180,25 @@ internal ref struct JsonScan
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
                     Value(ref reader, layout.Element, parent);
                 break;
+            case JsonTypeInfoKind.Dictionary when !isArray:
+                Entries(ref reader, layout, parent);
+                break;
+            case JsonTypeInfoKind.Dictionary when layout.MayNameComparer:
+                IsExtended = true;
+                while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+                    Value(ref reader, layout, parent);
+                break;
 
-            // A list with a discriminator or an id is an object, whose member $values has the items.
-            case JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary when !isArray:
+            // A list with a comparer, a discriminator or an id is an object, and one of its members has the items.
+            case JsonTypeInfoKind.Enumerable:
+                IsExtended |= layout.MayNameComparer;
                 while (NextName(ref reader) && reader.Read())
-                    Value(ref reader, layout.Info.KeyType is null ? layout : layout.Element, parent);
+                    Value(ref reader, layout, parent);
+                break;
+            case JsonTypeInfoKind.Union when !isArray && layout.NamedCases is { } cases:
+                IsExtended = HasNoPlainForm = true;
+                while (NextName(ref reader) && cases.GetValueOrDefault(reader.GetString()!) is var type && reader.Read())
+                    Value(ref reader, type is null ? null : layout.Of(type), parent);
                 break;
             case JsonTypeInfoKind.Union:
                 Value(ref reader, CaseOf(reader, layout), parent);
@@ -179,6 +206,26 @@ internal ref struct JsonScan
             default:
                 reader.Skip();
                 break;
+        }
+    }
+
+    private void Entries(ref Utf8JsonReader reader, JsonLayout layout, string parent)
+    {
+        while (NextName(ref reader))
+        {
+            if (layout.HasTypedKeys)
+            {
+                // A name inside a key cannot be corrected in place, so it counts as dropped.
+                var keys = layout.Of(layout.Info.KeyType!);
+                var key = new JsonScan(Encoding.UTF8.GetBytes(reader.GetString()!), keys);
+                IsExtended = HasNoPlainForm = true;
+                Dropped ??= key.Dropped;
+                if (key._misspelled is [var (start, length, _), ..])
+                    Drop(keys, Encoding.UTF8.GetString(key._json.Slice(start, length)));
+            }
+
+            reader.Read();
+            Value(ref reader, layout.Element, parent);
         }
     }
 

@@ -59,6 +59,9 @@ internal sealed class JsonTypeCheck
     /// <summary>Whether it has arrays of bytes. The writer has no callback for them, so it cannot see that one is shared.</summary>
     public bool HasBytes => _seen.Contains(typeof(byte[]));
 
+    /// <summary>Whether it has a dictionary with typed keys, or a union whose cases need names.</summary>
+    public bool MayHaveNoPlainForm { get; private set; }
+
     /// <summary>The public fields and automatic properties that the serializer does not set.</summary>
     public HashSet<FieldInfo> Unread { get; } = [];
 
@@ -128,6 +131,7 @@ internal sealed class JsonTypeCheck
         var info = _options.GetTypeInfo(type);
         if (IsCustom(info.Converter) || info.Kind == JsonTypeInfoKind.None)
             return null;
+        MayHaveNoPlainForm |= ExtendedJson.HasTypedKeys(info) || ExtendedJson.NamedCasesOf(info) is not null;
         if (info.Kind == JsonTypeInfoKind.Union)
             return InspectUnion(info, place);
         IsUndecided |= info is not { NumberHandling: null, UnmappedMemberHandling: null };
@@ -150,7 +154,7 @@ internal sealed class JsonTypeCheck
 
     private string? InspectUnion(JsonTypeInfo info, Place place)
     {
-        // The JSON does not name the case, so only reading shows whether the same one comes back.
+        // The JSON may not name the case, so only reading shows whether the same one comes back.
         IsUndecided = true;
         return info.UnionCases.Select(option => Inspect(option.CaseType, place)).FirstOrDefault(problem => problem is not null);
     }

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Akka.Consensus.Objects;
@@ -26,7 +27,8 @@ internal static class ReadBack
         IReadOnlySet<FieldInfo>? unread = null)
     {
         // An actor reference is read back as whatever its path resolves to.
-        var mismatches = FindMismatches(value, copy, scope).Where(mismatch => mismatch is not { Part: ISurrogated, Copy: ISurrogated });
+        var mismatches = FindMismatches(value, copy, scope).Where(mismatch => mismatch is not { Part: ISurrogated, Copy: ISurrogated })
+            .Where(mismatch => scope == Scope.MachineState || !IsRoundedText(mismatch));
         if (mismatches.ToList() is not [_, ..] first)
             return null;
 
@@ -65,6 +67,10 @@ internal static class ReadBack
     public static string DescribeLost(string member) => $"The content of {member} is lost. Use a public property with a public setter or "
         + "a constructor parameter, or mark a cache with [field: NonSerialized].";
 
+    // Half a surrogate pair is no character. It is left when a user's text is cut to a length, and UTF-8 has U+FFFD in its place.
+    private static bool IsRoundedText(Mismatch mismatch) =>
+        mismatch is { Part: string text, Copy: string read } && Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == read;
+
     private static bool IsReset(Mismatch mismatch) =>
         mismatch.Field is not null && MemberUsage.IsBlank(mismatch.Part) && !MemberUsage.IsBlank(mismatch.Copy);
 
@@ -92,7 +98,8 @@ internal static class ReadBack
             $"The text in {mismatch.Member} is not valid UTF-16. Do not cut a string within a surrogate pair.",
         { Part: IEnumerable part, Copy: IEnumerable copy } when !CollectionComparison.KeepsComparer(part, copy, mismatch.Field) =>
             $"The comparer of {mismatch.Member} is lost. Use the default comparer with normalized keys, or copy the collection with its "
-            + "comparer in the setter or the constructor that receives it.",
+            + "comparer in the setter or the constructor that receives it. The JSON of Akka.Consensus also keeps the ordinal and invariant "
+            + "comparers of StringComparer, in a member that is declared as a dictionary or a set.",
         { Part: { } part, Copy: { } copy } when part.GetType() != copy.GetType() && HasMeaningfulClass(part) =>
             $"The {part.GetType().Name} in {mismatch.Member} is read back as {copy.GetType().Name}. Declare the exact type, or register "
             + "the subclass with the serializer, as with [JsonDerivedType] and a discriminator.",

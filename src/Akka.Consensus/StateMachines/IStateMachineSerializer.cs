@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Objects;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus;
@@ -54,7 +56,24 @@ internal sealed class StateMachineJson : IStateMachineSerializer
     /// Deserializes a command. A replay must repeat what a voter of any release did with it. So a member that the type lacks, or spells
     /// in another case, is skipped. A state machine's version keeps new members from the voters that lack them.
     /// </summary>
-    public static T ReadCommand<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Json.Options)!;
+    public static T ReadCommand<T>(ReadOnlyMemory<byte> bytes) => Json.IsNeverPlain(typeof(T))
+        ? Json.Read<T>(bytes.Span, out _)!
+        : JsonSerializer.Deserialize<T>(bytes.Span, Json.Options)!;
+
+    /// <summary>
+    /// Serializes a command. Voters without <see cref="ExtendedJson"/> would fail a command in one of its forms, while the others apply it.
+    /// That cannot happen if the type of the commands is itself a union of records, because such voters could never run the state machine.
+    /// </summary>
+    /// <exception cref="ArgumentException">Some voters might not read the command as it is.</exception>
+    public static ReadOnlyMemory<byte> WriteCommand<T>(T command)
+    {
+        var written = Instance.Write(command);
+        if (Json.IsNeverPlain(typeof(T)) || !Json.IsExtended(command, written.Span) || IsPlain(command))
+            return written;
+        throw new ArgumentException($"The command {typeof(T).Name} has a typed id as a key, a comparer, a union of records or a number "
+            + "that is not finite, which not every release reads alike. Use a list of records instead of such a dictionary or set, "
+            + "[JsonDerivedType] instead of the union, and null instead of the number.");
+    }
 
     /// <summary>Deserializes a saved state. The next snapshot replaces it, so it must be read whole.</summary>
     /// <exception cref="InvalidOperationException">The type lacks one of its members.</exception>
@@ -72,15 +91,23 @@ internal sealed class StateMachineJson : IStateMachineSerializer
 
     /// <summary>
     /// Serializes an answer. A loss must not fail the command, because voters of other releases keep its effect, and so did this voter
-    /// before a replay.
+    /// before a replay. For the same reason, a command must fail if plain JSON cannot write its answer, or makes it too long.
     /// </summary>
     /// <param name="answer">The answer.</param>
-    /// <param name="notice">What to send in its place, for <see cref="FindLoss"/>; null if it loses nothing.</param>
-    public static byte[] WriteAnswer<T>(T answer, out byte[]? notice)
+    /// <param name="isQuery">Whether the state stays as it is in any case.</param>
+    /// <returns>The answer, or a notice for <see cref="FindLoss"/>. The caller checks its length.</returns>
+    public static byte[] WriteAnswer<T>(T answer, bool isQuery)
     {
-        var written = Json.Write(answer, out var loss);
-        notice = loss is null ? null : [.. LossMark, .. Encoding.UTF8.GetBytes(PlainText.Shorten(loss, MaxLossLength))];
-        return written;
+        var written = isQuery ? Json.Write(answer, out var loss) : Json.WritePlain(answer, out loss);
+        if (loss is null || written.Length > StateMachineLimits.MaxBytes)
+            return written;
+        if (!isQuery)
+        {
+            written = Json.Write(answer, out loss);
+            loss ??= written.Length > StateMachineLimits.MaxBytes ? $"It has more than {StateMachineLimits.MaxBytes} bytes." : null;
+        }
+
+        return loss is null ? written : [.. LossMark, .. Encoding.UTF8.GetBytes(PlainText.Shorten(loss, MaxLossLength))];
     }
 
     /// <summary>Why a voter has withheld its answer; null if these bytes are the answer.</summary>
@@ -97,4 +124,11 @@ internal sealed class StateMachineJson : IStateMachineSerializer
         var saved = Json.WriteState(state, out var loss);
         return loss is null ? saved : throw new InvalidOperationException(loss);
     }
+
+    // A property's own [JsonNumberHandling] lets plain JSON have a number that is not finite.
+    private static bool IsPlain<T>(T command) => ApplicationCode.TryGet(() =>
+    {
+        JsonSerializer.Deserialize<T>(Json.WritePlain(command, out var loss), Json.Options);
+        return loss is null;
+    });
 }

@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus;
 
@@ -14,6 +16,7 @@ internal sealed class JsonDigest(JsonSerializerOptions options)
     private const ulong Nothing = 0;
 
     private readonly Dictionary<Type, bool> _isOrdered = [];
+    private readonly JsonLayout.Cache _layouts = new(options);
 
     /// <summary>The digest of a value of a type.</summary>
     public long Of(ReadOnlySpan<byte> json, Type type)
@@ -39,6 +42,8 @@ internal sealed class JsonDigest(JsonSerializerOptions options)
 
     private ulong Value(ref Utf8JsonReader reader, JsonTypeInfo? type) => reader.TokenType switch
     {
+        JsonTokenType.StartObject when type?.Kind == JsonTypeInfoKind.Union && _layouts.Of(type.Type).NamedCases is { } cases =>
+            NamedCase(ref reader, cases),
         JsonTokenType.StartObject => Members(ref reader, type),
         JsonTokenType.StartArray => Items(ref reader, type),
         JsonTokenType.Null or JsonTokenType.False => Nothing,
@@ -49,9 +54,13 @@ internal sealed class JsonDigest(JsonSerializerOptions options)
     private ulong Members(ref Utf8JsonReader reader, JsonTypeInfo? type)
     {
         var digest = Nothing;
+        var typedKey = type?.Kind == JsonTypeInfoKind.Dictionary && _layouts.Of(type.Type).HasTypedKeys ? type.KeyType : null;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            var (name, member) = (Hash(reader.ValueSpan, seed: 0), Find(ref reader, type));
+            var member = Find(ref reader, type);
+            var name = typedKey is null
+                ? Hash(reader.ValueSpan, seed: 0)
+                : unchecked((ulong)Of(Encoding.UTF8.GetBytes(reader.GetString()!), typedKey));
             var isDiscriminator = type?.PolymorphismOptions is { } derived && reader.ValueTextEquals(derived.TypeDiscriminatorPropertyName);
             reader.Read();
             if (isDiscriminator)
@@ -64,9 +73,20 @@ internal sealed class JsonDigest(JsonSerializerOptions options)
         return digest;
     }
 
+    private ulong NamedCase(ref Utf8JsonReader reader, Dictionary<string, Type> cases)
+    {
+        reader.Read();
+        var (name, type) = (Hash(reader.ValueSpan, seed: 0), cases[reader.GetString()!]);
+        reader.Read();
+        var value = Value(ref reader, InfoOf(type));
+        reader.Read();
+        return Mix(name, value);
+    }
+
     private ulong Items(ref Utf8JsonReader reader, JsonTypeInfo? type)
     {
-        var (digest, item) = (Nothing, InfoOf(type?.ElementType));
+        // A dictionary with a comparer is an array of the comparer's name and the dictionary.
+        var (digest, item) = (Nothing, type?.Kind == JsonTypeInfoKind.Dictionary ? type : InfoOf(type?.ElementType));
         var isOrdered = type?.Kind == JsonTypeInfoKind.Enumerable && IsOrdered(type.Type);
         for (ulong place = 0; reader.Read() && reader.TokenType != JsonTokenType.EndArray; place++)
             digest = unchecked(digest + Mix(Value(ref reader, item), isOrdered ? place : 0));

@@ -73,6 +73,13 @@ internal interface IWatchableStateMachine
     byte[]? FindNext(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer);
 }
 
+/// <summary>A state machine whose types the library serializes.</summary>
+internal interface ITypedStateMachine
+{
+    /// <summary>Why no state, no command or no answer at all could be serialized, with the remedy; null if that is not certain.</summary>
+    string? FindTypeProblem();
+}
+
 /// <summary>A state machine of the library that knows best how to capture its state, and how to compare it.</summary>
 internal interface ISelfFreezing
 {

@@ -18,7 +18,7 @@ namespace Akka.Consensus;
 /// <param name="initial">The state before the first command.</param>
 /// <param name="serializer">The serializer of all three types; null for JSON.</param>
 public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState initial, IStateMachineSerializer? serializer = null)
-    : IReplicatedStateMachine, ISelfFreezing
+    : IReplicatedStateMachine, ISelfFreezing, ITypedStateMachine
 {
     private static readonly bool IsImmutable = Immutability.Holds(typeof(TState));
 
@@ -40,7 +40,7 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
         ReadOnlyMemory<byte> written;
         try
         {
-            (_state, written) = Run(_state, read);
+            (_state, written) = Run(_state, read, isQuery: false);
         }
         catch (Exception thrown) when (_revertible is not null && !ProcessFailure.Is(thrown))
         {
@@ -52,7 +52,8 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
         return written;
     }
 
-    ReadOnlyMemory<byte> IReplicatedStateMachine.Query(ReadOnlyMemory<byte> query) => Run(Protect(_state), Read(query)).Answer;
+    ReadOnlyMemory<byte> IReplicatedStateMachine.Query(ReadOnlyMemory<byte> query) =>
+        Run(Protect(_state), Read(query), isQuery: true).Answer;
 
     ReadOnlyMemory<byte> IReplicatedStateMachine.Save() => Save(_state);
 
@@ -61,29 +62,43 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
 
     Func<SavedState> ISelfFreezing.Freeze()
     {
-        // A derived class may implement the interface again, with its own Save.
-        var map = GetType().GetInterfaceMap(typeof(IReplicatedStateMachine));
-        var isOwn = map.TargetMethods[Array.FindIndex(map.InterfaceMethods, m => m.Name == nameof(Save))].DeclaringType
-            == typeof(ReplicatedStateMachine<TState, TCommand, TAnswer>);
+        var isOwn = IsOwn(nameof(Save));
         var (state, saved) = (_state, isOwn && IsImmutable ? null : ((IReplicatedStateMachine)this).Save().ToArray());
         return () => (saved is null ? Save(state) : saved) is var bytes && isOwn && _serializer is StateMachineJson
             ? new SavedState(bytes, StateMachineJson.Digest<TState>(bytes))
             : new SavedState(bytes, SavedState.DigestInAnyOrder(bytes.Span));
     }
 
+    string? ITypedStateMachine.FindTypeProblem()
+    {
+        if (_serializer is not StateMachineJson)
+            return null;
+        var ofState = IsOwn(nameof(Save)) && this is not IFreezableStateMachine ? StateMachineJson.FindProblem<TState>() : null;
+        return ofState is not null || !IsOwn(nameof(Apply))
+            ? ofState
+            : StateMachineJson.FindProblem<TCommand>() ?? StateMachineJson.FindProblem<TAnswer>();
+    }
+
     private static TState Protect(TState state) => IsImmutable ? state : ObjectCopy.Of(state);
+
+    // A derived class may implement the interface again, with its own methods.
+    private bool IsOwn(string method)
+    {
+        var map = GetType().GetInterfaceMap(typeof(IReplicatedStateMachine));
+        return map.TargetMethods[Array.FindIndex(map.InterfaceMethods, m => m.Name == method)].DeclaringType
+            == typeof(ReplicatedStateMachine<TState, TCommand, TAnswer>);
+    }
 
     private TCommand Read(ReadOnlyMemory<byte> command) =>
         _serializer is StateMachineJson ? StateMachineJson.ReadCommand<TCommand>(command) : _serializer.Read<TCommand>(command);
 
-    private (TState State, ReadOnlyMemory<byte> Answer) Run(TState state, TCommand command)
+    private (TState State, ReadOnlyMemory<byte> Answer) Run(TState state, TCommand command, bool isQuery)
     {
         var (next, answer) = Apply(state, command);
-        byte[]? notice = null;
-        var written = _serializer is StateMachineJson ? StateMachineJson.WriteAnswer(answer, out notice) : _serializer.Write(answer);
+        var written = _serializer is StateMachineJson ? StateMachineJson.WriteAnswer(answer, isQuery) : _serializer.Write(answer);
         if (written.Length > StateMachineLimits.MaxBytes)
             throw new InvalidOperationException($"The result has {written.Length} bytes, but the limit is {StateMachineLimits.MaxBytes}.");
-        return (next, notice is null ? written : notice);
+        return (next, written);
     }
 
     /// <summary>A function that applies a command again, in the version that is in effect now.</summary>

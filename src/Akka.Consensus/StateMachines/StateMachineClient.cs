@@ -32,10 +32,9 @@ public sealed class StateMachineClient<TCommand, TAnswer>
             await _machines.QueryAsync(_name, Write(command), consistency, timeout, cancellationToken).ConfigureAwait(false),
             isApplied: false);
 
-    private ReadOnlyMemory<byte> Write(TCommand command) =>
-        _serializer is StateMachineJson && StateMachineJson.FindProblem<TAnswer>() is { } problem
-            ? throw new NotSupportedException($"Nothing was sent to the state machine '{_name}', because of its answers. {problem}")
-            : _serializer.Write(command);
+    private ReadOnlyMemory<byte> Write(TCommand command) => _serializer is not StateMachineJson ? _serializer.Write(command)
+        : StateMachineJson.FindProblem<TAnswer>() is not { } problem ? StateMachineJson.WriteCommand(command)
+        : throw new NotSupportedException($"Nothing was sent to the state machine '{_name}', because of its answers. {problem}");
 
     // Not a StateMachineException, after which a caller may rely on an unchanged state.
     private TAnswer Read(ReadOnlyMemory<byte> answer, bool isApplied) =>

@@ -90,6 +90,10 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
                 $"The Version of {Section}.{name} is {version}, but must be 1 to {StateMachineLimits.MaxVersion}.");
         }
 
+        // It would otherwise take commands until the voters have no room for more, which may be weeks later.
+        if ((sample as ITypedStateMachine)?.FindTypeProblem() is { } problem)
+            throw new ConsensusConfigurationException($"The state machine '{name}' cannot be used. {problem}");
+
         // Opened by a voter's first instance, when the data directory is locked. The library's own state machines need none.
         var build = sample.GetType().Module.ModuleVersionId;
         var mark = sample is ISessionStateMachine ? null : new Lazy<CrashMark?>(() => openMark(build));

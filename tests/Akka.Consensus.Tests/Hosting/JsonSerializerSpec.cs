@@ -164,7 +164,7 @@ public sealed class JsonSerializerSpec : TestBed
 
     public sealed record Lossy : IData
     {
-        public int Count { get; internal set; }
+        internal int Count { get; init; }
     }
 
     public sealed record Remote(int Count) : IJsonOnSerialized

@@ -29,7 +29,7 @@ public sealed class JsonShapesSpec : TestBed
         (Sealed.Of(3), "_count is lost"),
         (new Undo(new Stack<int>([1, 2])), "stack in Undo.Steps"),
         (new Annotate(3), "Annotate.Note is read back as raw JSON"),
-        (new Label(new(StringComparer.OrdinalIgnoreCase)), "comparer of Label.Tags"),
+        (new Label(new(Serialization.DrawnValues.ByLength)), "comparer of Label.Tags"),
         (Cached.Filled([4, 6]), "is lost"),
         (new WithoutSetter(), "WithoutSetter.Counts is lost"),
     ];
@@ -41,6 +41,9 @@ public sealed class JsonShapesSpec : TestBed
         new Annotate(null),
         new Cached([4, 6]),
         new Label(new(StringComparer.Ordinal) { "a" }),
+        new Label(new(StringComparer.OrdinalIgnoreCase) { "a" }),
+        new Settle(new Port([1]), ImmutableDictionary<Grade, double>.Empty.Add(new(1), double.PositiveInfinity)),
+        new Settle(new Depot([1]), []),
         new Pick(ImmutableArray.Create(1, 2)),
         new Pick(new OwnList([1, 2])),
         new Attach(JsonValue.Create(3), ActorRefs.Nobody),
@@ -110,6 +113,31 @@ public sealed class JsonShapesSpec : TestBed
     }
 
     [Fact]
+    public async Task A_type_that_can_never_be_stored_should_fail_the_start_of_a_test()
+    {
+        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(
+            () => StartAsync(akka => akka.WithJsonSerializer<IData>(7001)));
+
+        Assert.Equal([nameof(Move), nameof(Undo), nameof(Weigh), nameof(WithField), nameof(WithHiddenSetter), nameof(WithoutSetter)],
+            refusal.Message.Split(Environment.NewLine).Skip(1).Select(line => line.Split(' ')[0]));
+    }
+
+    [Fact]
+    public async Task A_deployment_should_start_with_such_a_type_and_log_it()
+    {
+        var log = new RecordedLog();
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Production" });
+        builder.Services.AddAkka("shop", akka => akka.WithActors((system, _) => log.Events.Listen(system)).WithJsonSerializer<IData>(7001));
+        using var host = builder.Build();
+
+        await host.StartAsync();
+
+        Assert.Contains(log.Lines(line => line is Event.Error), line => line.Contains("WithField.Count is lost", StringComparison.Ordinal));
+        Assert.Throws<SerializationException>(() => host.System().Serialization.Serialize(new WithField()));
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task The_setting_should_turn_the_refusals_off()
     {
         await StartAsync(akka => akka.WithJsonSerializer<IData>(7001)
@@ -146,7 +174,10 @@ public sealed class JsonShapesSpec : TestBed
 
     private async Task StartAsync(Func<AkkaConfigurationBuilder, AkkaConfigurationBuilder>? serializer = null)
     {
-        _host = TestHost.Create(akka => (serializer?.Invoke(akka) ?? akka.WithJsonSerializer<IData>(7001)).WithConsensusForDevelopment());
+        // In a test's environment, WithJsonSerializer would refuse some of these types at the start.
+        serializer ??= akka => akka.WithCustomSerializer("data", [typeof(IData)],
+            system => new MarkedJsonSerializer(system, 7001, new(typeof(IData), []), JsonSerializerOptions.Default));
+        _host = TestHost.Create(akka => serializer(akka).WithConsensusForDevelopment());
         await StartHostAsync(_host);
         _entity = _host.System().ActorOf(Props.Create<Counter>());
     }
@@ -246,6 +277,15 @@ public sealed class JsonShapesSpec : TestBed
     public sealed record Measure([property: JsonConverter(typeof(Rounding))] double Length) : IData;
 
     public sealed record Label(HashSet<string> Tags) : IData;
+
+    public readonly record struct Grade(int Value);
+
+    public union Stop(Port, Depot);
+
+    public sealed record Settle(Stop At, ImmutableDictionary<Grade, double> Limits) : IData
+    {
+        public double Lowest => Limits.Values.Min();
+    }
 
     public sealed record Fetch(int Index) : IData;
 

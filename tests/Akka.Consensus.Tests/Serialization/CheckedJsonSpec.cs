@@ -15,6 +15,7 @@ namespace Akka.Consensus.Tests.Serialization;
 public sealed partial class CheckedJsonSpec
 {
     private static readonly JsonSerializerOptions WithFields = new() { IncludeFields = true };
+    private static readonly CheckedJson Messages = new(JsonSerializerOptions.Default);
 
     public enum Use
     {
@@ -33,7 +34,20 @@ public sealed partial class CheckedJsonSpec
     {
         foreach (var kept in Kept)
             await kept.VisitAsync(new Writing(use));
-        await AnyOf(Kept).SelectMany(Nested).SampleSeededAsync(drawn => drawn.VisitAsync(new Writing(use)), iter: 100);
+        await AnyOf(Kept).SelectMany(kept => Nested(kept)).SampleSeededAsync(drawn => drawn.VisitAsync(new Writing(use)), iter: 100);
+    }
+
+    [Theory]
+    [InlineData(Use.MapValue)]
+    [InlineData(Use.Answer)]
+    [InlineData(Use.State)]
+    [InlineData(Use.Message)]
+    public async Task A_sound_value_that_plain_JSON_cannot_keep_should_never_be_refused(Use use)
+    {
+        foreach (var extended in Extended)
+            await extended.VisitAsync(new Writing(use, isPlain: false));
+        await AnyOf([.. Kept, .. Extended]).SelectMany(sound => Nested(sound, Drawn.AllNestings))
+            .SampleSeededAsync(drawn => drawn.VisitAsync(new Writing(use, isPlain: false)), iter: 150);
     }
 
     [Theory]
@@ -42,11 +56,11 @@ public sealed partial class CheckedJsonSpec
     {
         foreach (var (value, words, _) in Lost)
             await AssertRefusedAsync(value, words);
-        await AnyOf(Lost).SelectMany(lost => Nested(lost.Value).Select(drawn => (drawn, lost.Words)))
+        await AnyOf(Lost).SelectMany(lost => Nested(lost.Value, Drawn.AllNestings).Select(drawn => (drawn, lost.Words)))
             .SampleSeededAsync(each => AssertRefusedAsync(each.drawn, each.Words), iter: 100);
 
-        async Task AssertRefusedAsync(Drawn value, string words) =>
-            Assert.Matches(words, (await Record.ExceptionAsync(() => value.VisitAsync(new Writing(use))))?.Message ?? $"{value} passed");
+        async Task AssertRefusedAsync(Drawn value, string words) => Assert.Matches(words,
+            (await Record.ExceptionAsync(() => value.VisitAsync(new Writing(use, isPlain: false))))?.Message ?? $"{value} passed");
     }
 
     [Fact]
@@ -146,6 +160,7 @@ public sealed partial class CheckedJsonSpec
 
         AssertOnlyStateIsRefused(new[] { shared, shared }, "identity");
         AssertOnlyStateIsRefused(new Positional<ICollection<int>>(new HashSet<int> { 1 }), "Value");
+        AssertOnlyStateIsRefused("a\U0001F600"[..2], "not valid UTF-16");
         AssertOnlyStateIsRefused<object>(1, "raw JSON");
 
         static void AssertOnlyStateIsRefused<T>(T value, string words)
@@ -251,17 +266,16 @@ public sealed partial class CheckedJsonSpec
         public string? Title { get; init; } = "none";
     }
 
-    private sealed class Writing(Use use) : IDrawnVisitor
+    private sealed class Writing(Use use, bool isPlain = true) : IDrawnVisitor
     {
         public async Task VisitAsync<T>(T value)
         {
-            var plain = JsonSerializer.SerializeToUtf8Bytes(value, WithFields);
             switch (use)
             {
                 case Use.MapValue:
                     var map = DispatchProxy.Create<IReplicatedMap, RecordingMap>();
                     await new TypedMap<T>(map).PutAsync("key", value);
-                    Assert.Equal(plain, ((RecordingMap)map).Written.ToArray());
+                    AssertBytes(((RecordingMap)map).Written);
                     break;
                 case Use.Command:
                     await new Loopback(new Holding<T>(default!)).Get<T, int>("a").ApplyAsync(value);
@@ -270,17 +284,30 @@ public sealed partial class CheckedJsonSpec
                     await new Loopback(new Answering<T>(value)).Get<int, T>("a").QueryAsync(1);
                     break;
                 case Use.State:
-                    Assert.Equal(plain, Save(value).ToArray());
+                    AssertBytes(Save(value));
+                    StateMachineJson.Digest<T>(Save(value));
                     break;
                 default:
                     // An operation also gets the comparison that the application's own serializers get.
                     var message = new Positional<T>(value);
-                    if ((LossOf(message, JsonSerializerOptions.Default) ?? ReadBack.FindLoss(message, Again(message), Again)) is { } loss)
-                        throw new ArgumentException(loss);
+                    var bytes = Messages.Write(message, out var loss);
+                    if ((loss ?? ReadBack.FindLoss(message, Again(message), Again)) is { } found)
+                        throw new ArgumentException(found);
+                    Assert.Equal(bytes, Messages.WriteUnchecked(message));
+                    if (isPlain)
+                        Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(message), bytes);
                     break;
             }
 
-            static object? Again(object read) => JsonSerializer.Deserialize<Positional<T>>(JsonSerializer.Serialize(read));
+            static object? Again(object read) => Messages.Read<Positional<T>>(Messages.WriteUnchecked(read), out _);
+
+            // Digests and earlier releases depend on the plain bytes.
+            void AssertBytes(ReadOnlyMemory<byte> written)
+            {
+                Assert.Null(StateMachineJson.FindDropped<T>(written));
+                if (isPlain)
+                    Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(value, WithFields), written.ToArray());
+            }
         }
     }
 

@@ -12,6 +12,9 @@ internal abstract record Drawn
 {
     public const int Nestings = 19;
 
+    /// <summary>Including those that only <c>ExtendedJson</c> can write.</summary>
+    public const int AllNestings = Nestings + 5;
+
     public static Drawn Of<T>(T value) => new Drawn<T>(value);
 
     public abstract Drawn Nest(int kind);
@@ -50,7 +53,12 @@ internal sealed record Drawn<T>(T Value) : Drawn
         15 => Of<IReadOnlyDictionary<string, T>>(new SortedDictionary<string, T> { ["a"] = Value }),
         16 => Of(ImmutableHashSet.Create(Value)),
         17 => Of(KeyValuePair.Create("key", Value)),
-        _ => Of(new DrawnValues.Folded<T>(new(StringComparer.OrdinalIgnoreCase) { ["Key"] = Value })),
+        18 => Of(new DrawnValues.Folded<T>(new(StringComparer.OrdinalIgnoreCase) { ["Key"] = Value })),
+        19 => Of(ImmutableDictionary<DrawnValues.OrderId, T>.Empty.Add(new(7), Value)),
+        20 => Of<IReadOnlyDictionary<string, T>>(new Dictionary<string, T>(StringComparer.OrdinalIgnoreCase) { ["Key"] = Value }),
+        21 => Of(ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal).Add("a", Value)),
+        22 => Of(new DrawnValues.Either<T>(new DrawnValues.Positional<T>(Value))),
+        _ => Of(new DrawnValues.Marked<T>(Value, [])),
     };
 }
 
@@ -58,6 +66,31 @@ internal sealed record Drawn<T>(T Value) : Drawn
 [SuppressMessage("Design", "CA1051:Do not declare visible instance fields", Justification = "Applications do.")]
 internal static class DrawnValues
 {
+    public static readonly IEqualityComparer<string> ByLength =
+        EqualityComparer<string>.Create((one, other) => one?.Length == other?.Length, text => text.Length);
+
+    /// <summary>Sound values that System.Text.Json alone cannot write, or does not read back.</summary>
+    public static readonly Drawn[] Extended =
+    [
+        Drawn.Of(new Marked<int>(1, [])), Drawn.Of(new Average([])), Drawn.Of(double.NegativeInfinity), Drawn.Of<float?>(float.NaN),
+        Drawn.Of(new Dictionary<OrderId, int> { [new(1)] = 1, [new(2)] = 2 }),
+        Drawn.Of<IReadOnlyDictionary<Positional<string>, int>>(new Dictionary<Positional<string>, int> { [new("ö\"\\")] = 1 }),
+        Drawn.Of(new SortedDictionary<Ticket, int> { [new(2)] = 2, [new(1)] = 1 }),
+        Drawn.Of(new System.Collections.Concurrent.ConcurrentDictionary<Ticket, int> { [new(1)] = 1 }),
+        Drawn.Of(new OrderedDictionary<string, int>(StringComparer.InvariantCultureIgnoreCase) { ["b"] = 1, ["A"] = 2 }),
+        Drawn.Of(new SortedList<string, int>(StringComparer.Ordinal) { ["b"] = 1, ["A"] = 2 }),
+        Drawn.Of<IDictionary<string, int>>(new SortedDictionary<string, int>(StringComparer.OrdinalIgnoreCase) { ["a"] = 1 }),
+        Drawn.Of(ImmutableDictionary.Create<string, int>(StringComparer.OrdinalIgnoreCase)),
+        Drawn.Of(new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "a" }),
+        Drawn.Of<IReadOnlySet<string>>(new HashSet<string>(StringComparer.InvariantCulture)),
+        Drawn.Of(ImmutableSortedSet.Create(StringComparer.Ordinal, "b", "A")),
+        Drawn.Of<IImmutableSet<string>>(ImmutableHashSet.Create(StringComparer.OrdinalIgnoreCase, "a")),
+        Drawn.Of(new SortedSet<string>(StringComparer.OrdinalIgnoreCase) { "a" }),
+        Drawn.Of(new Tender(new Cash(1))), Drawn.Of(new Tender(new Card(1, "2"))), Drawn.Of<Tender?>(new Tender(new Cash(0))),
+        Drawn.Of(new Tender[] { 3, new Cash(1) }),
+        Drawn.Of(new Extensible { Limit = double.NaN, Others = { ["a"] = JsonElement.Parse("1") } }),
+    ];
+
     public static readonly Drawn[] Kept =
     [
         Drawn.Of(7), Drawn.Of(12.50m), Drawn.Of(0.1), Drawn.Of("\uFFFD ö \U0001F600"), Drawn.Of<string?>(null), Drawn.Of<long?>(3),
@@ -72,6 +105,8 @@ internal static class DrawnValues
         Drawn.Of<IReadOnlySet<int>>(new HashSet<int> { 1, 2 }),
         Drawn.Of(new SortedSet<int> { 2, 1 }), Drawn.Of<ISet<string>>(new HashSet<string> { "a", "b" }), Drawn.Of(new Version(1, 2)),
         Drawn.Of(Tuple.Create(1, "a")), Drawn.Of(new Node(1, new Node(2, null))), Drawn.Of(new Numbering([new(), new()])),
+        Drawn.Of(new Marked<int>(1, [2])), Drawn.Of(new Average([1])), Drawn.Of(new Dictionary<OrderId, int>()), Drawn.Of(new Tender(3)),
+        Drawn.Of(new Unbounded(double.PositiveInfinity)),
         Drawn.Of<Animal>(new Dog()), Drawn.Of(new Quantity(1) with { Count = 2 }),
         Drawn.Of<IReadOnlyDictionary<int, Positional<object?>>>(new SortedDictionary<int, Positional<object?>> { [1] = new(null) }),
     ];
@@ -86,7 +121,7 @@ internal static class DrawnValues
         (Drawn.Of(new Stack<int>([1, 2])), "reverse order|is lost", false),
         (Drawn.Of<IComparable>(1), "abstract type IComparable", true),
         (Drawn.Of(new System.Collections.Concurrent.ConcurrentBag<int>()), "ConcurrentBag.* cannot be read", true),
-        (Drawn.Of<IReadOnlySet<string>>(new HashSet<string>(StringComparer.OrdinalIgnoreCase)), "comparer of", false),
+        (Drawn.Of<IReadOnlySet<string>>(new HashSet<string>(ByLength)), "comparer of", false),
         (Drawn.Of(new Misnamed(1)), "Misnamed has no usable constructor", true),
         (Drawn.Of<Payment>(new Voucher(1, 9)), "Voucher in .* read back as Payment", false),
         (Drawn.Of<Untagged>(new Tagless()), "Tagless in .* read back as Untagged", false),
@@ -95,19 +130,57 @@ internal static class DrawnValues
         (Drawn.Of(Tuple.Create(new Coded(Code.Of("a")), new Computed([1]).Charged())), "Computed.Total is lost", false),
         (Drawn.Of(new Forgetful(1, 2)), "Forgetful.Second is lost", false),
         (Drawn.Of(new Named { Name = "a" }), "Named.Name is lost", false),
-        (Drawn.Of(new HashSet<string>(StringComparer.OrdinalIgnoreCase)), "comparer of", false),
-        (Drawn.Of(ImmutableSortedSet.Create<string>(StringComparer.Ordinal)), "comparer of", false),
+        (Drawn.Of(new Dictionary<string, int>(ByLength)), "comparer of", false),
+        (Drawn.Of(ImmutableSortedSet.Create<string>(Comparer<string>.Create(string.CompareOrdinal))), "comparer of", false),
+        (Drawn.Of(new Dictionary<Hidden, int> { [new(1) { Used = ["gift"] }] = 1 }), "Hidden.Used is lost", false),
         (Drawn.Of(new Positional<object>(3)), "Int32 in .* raw JSON", false),
-        (Drawn.Of("\U0001F600"[..1]), "not valid UTF-16", false),
+        (Drawn.Of(new HashSet<string> { "\U0001F600"[..1], "\U0001F600"[1..] }), "is lost", false),
         (Drawn.Of(new Quantity(1) with { Count = -1 }), "cannot be read", false),
         (Drawn.Of(new Boxes(1, "a") with { Count = -1 }), "cannot be read", false),
         (Drawn.Of(new Renumbered { Id = "a", Former = 1 }), "Numbered.Id is lost", false),
     ];
 
-    public static Gen<Drawn> Nested(Drawn inner) =>
-        Gen.Int[0, Drawn.Nestings - 1].Array[0, 3].Select(kinds => kinds.Aggregate(inner, (value, kind) => value.Nest(kind)));
+    public static Gen<Drawn> Nested(Drawn inner, int nestings = Drawn.Nestings) =>
+        Gen.Int[0, nestings - 1].Array[0, 3].Select(kinds => kinds.Aggregate(inner, (value, kind) => value.Nest(kind)));
 
     public sealed record Positional<T>(T Value);
+
+    public readonly record struct OrderId(long Value);
+
+    [JsonConverter(typeof(TicketConverter))]
+    [SuppressMessage("Design", "CA1036:Override methods on comparable types", Justification = "Only a dictionary sorts it.")]
+    public sealed record Ticket(int Number) : IComparable<Ticket>
+    {
+        public int CompareTo(Ticket? other) => Number - (other?.Number ?? 0);
+    }
+
+    public sealed record Marked<T>(T Value, IReadOnlyList<int> Marks)
+    {
+        public int First => Marks[0];
+    }
+
+    public sealed record Average(IReadOnlyList<int> Marks)
+    {
+        public double Mean => (double)Marks.Sum() / Marks.Count;
+    }
+
+    public sealed record Unbounded([property: JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)] double Limit);
+
+    public sealed class Extensible
+    {
+        public double Limit { get; init; }
+
+        [JsonExtensionData]
+        public Dictionary<string, JsonElement> Others { get; init; } = [];
+    }
+
+    public sealed record Cash(decimal Amount);
+
+    public sealed record Card(decimal Amount, string Number);
+
+    public union Tender(Cash, Card, int);
+
+    public union Either<T>(Positional<T>, Cash);
 
     public readonly record struct Small<T>(T Value);
 
@@ -320,6 +393,14 @@ internal static class DrawnValues
 
         [JsonIgnore]
         public int Former { get => base.Id; set => base.Id = value; }
+    }
+
+    private sealed class TicketConverter : JsonConverter<Ticket>
+    {
+        public override Ticket Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt32());
+
+        public override void Write(Utf8JsonWriter writer, Ticket value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue(value.Number);
     }
 
     private sealed class CodeConverter : JsonConverter<Code>

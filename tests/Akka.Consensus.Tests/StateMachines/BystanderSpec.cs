@@ -131,10 +131,11 @@ public sealed class BystanderSpec : TestBed
         }
     }
 
-    /// <summary>Keeps one divided by its command, and answers what it had before. JSON has no infinity.</summary>
-    private sealed class Quotient() : ReplicatedStateMachine<double, int, string>(0)
+    /// <summary>Keeps one divided by its command, and answers what it had before. JSON does not keep a number in an object.</summary>
+    private sealed class Quotient() : ReplicatedStateMachine<(double Finite, object? Other), int, string>((0, null))
     {
-        protected override (double, string) Apply(double state, int command) => (1.0 / command, $"{state}");
+        protected override ((double Finite, object? Other) State, string Answer) Apply((double Finite, object? Other) state, int command) =>
+            (command == 0 ? (0, double.PositiveInfinity) : (1.0 / command, null), $"{state.Other ?? state.Finite}");
     }
 
     private sealed class Allocator() : ReplicatedStateMachine<int, int, int>(0)

@@ -26,7 +26,7 @@ public sealed class MutableStateSpec
 
                 var failure = Record.Exception(() => isQuery ? machine.Query(Bytes(number)) : machine.Apply(Bytes(number)));
 
-                Assert.Equal(number < 0, failure is not null);
+                Assert.Equal(number < 0 && !(isQuery && number == AnswersNaN), failure is not null);
                 if (number >= 0 && !isQuery)
                     expected.Add(number * journal.VersionInEffect);
             }

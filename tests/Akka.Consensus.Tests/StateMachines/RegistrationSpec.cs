@@ -54,6 +54,22 @@ public sealed class RegistrationSpec : TestBed
         await Assert.ThrowsAsync<ArgumentException>("name", () => machines.ApplyAsync("", default));
     }
 
+    [Theory]
+    [InlineData(typeof(Machine<Lossy, int, int>))]
+    [InlineData(typeof(Machine<int, Lossy, int>))]
+    [InlineData(typeof(Machine<int, int, Lossy>))]
+    public void A_type_that_can_never_be_serialized_should_be_refused_at_the_start(Type machine)
+    {
+        var refused = Assert.Throws<ConsensusConfigurationException>(() => Register(machine));
+
+        Assert.Matches("'till' cannot be used.*Lossy.Sum is lost", refused.Message);
+    }
+
+    [Theory]
+    [InlineData(typeof(Machine<Dictionary<Serialization.DrawnValues.OrderId, object>, int, int>))]
+    [InlineData(typeof(SelfSaving))]
+    public void A_state_machine_that_may_work_should_start(Type machine) => Assert.Single(Register(machine));
+
     [Theory(DisplayName = "An invalid registration should be rejected when the voter starts")]
     [InlineData("Shop.Counter, Shop", "'Shop.Counter, Shop'")]
     [InlineData("System.Object", "cannot be created")]
@@ -66,5 +82,26 @@ public sealed class RegistrationSpec : TestBed
 
         Assert.Contains("akka.consensus.state-machines.counter ", refused.Message, StringComparison.Ordinal);
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<object> Register(Type machine) => StateMachineSetup.RegisteredBy(
+        ConfigurationFactory.ParseString($"akka.consensus.state-machines.till = \"{machine.AssemblyQualifiedName}\"")
+            .WithFallback(Consensus.DefaultConfig()), setup: null, openMark: (_, _) => null);
+
+    public sealed class Lossy
+    {
+        public long Sum { get; internal set; }
+    }
+
+    public class Machine<TState, TCommand, TAnswer>() : ReplicatedStateMachine<TState, TCommand, TAnswer>(default!), IReplicatedStateMachine
+    {
+        public string Kind => "till";
+
+        protected override (TState, TAnswer) Apply(TState state, TCommand command) => (state, default!);
+    }
+
+    public sealed class SelfSaving : Machine<Lossy, int, int>, IReplicatedStateMachine
+    {
+        public ReadOnlyMemory<byte> Save() => default;
     }
 }
