@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json;
@@ -87,6 +88,30 @@ public sealed class PartlyReadDataSpec(PartlyReadDataSpec.JsonNode fixture) : IC
     }
 
     [Fact]
+    public async Task A_participant_should_not_finish_an_operation_that_it_has_read_in_part()
+    {
+        var finished = new ConcurrentQueue<object>();
+        var later = StartGuard();
+        Assert.IsType<Committed>(await Node.CommitAsync((later, new Charge(100, Fee: 5))));
+        await UntilAsync(() => !finished.IsEmpty);
+        await Node.CrashAsync(later);
+        finished.Clear();
+
+        // The names have the same length, so the row stays valid.
+        Node.Execute($"UPDATE journal SET message = CAST(replace(message, '{nameof(Charge)}', '{nameof(Credit)}') AS BLOB) "
+            + $"WHERE persistence_id = '{_id}'");
+        var refusal = Node.ErrorAsync(_id);
+        var earlier = StartGuard();
+
+        await UntilAsync(() => refusal.IsCompleted || !finished.IsEmpty);
+        Assert.Empty(finished);
+        Assert.Matches("'Fee'", await refusal);
+        await Node.CrashAsync(earlier);
+
+        IActorRef StartGuard() => System.ActorOf(Props.Create(() => new SlowGuard(_id, finished)), _id);
+    }
+
+    [Fact]
     public async Task A_message_that_was_read_in_part_should_be_neither_stored_nor_enlisted()
     {
         var wallet = Start();
@@ -122,6 +147,8 @@ public sealed class PartlyReadDataSpec(PartlyReadDataSpec.JsonNode fixture) : IC
         Node.Execute($"UPDATE journal SET manifest = '{manifest}' WHERE persistence_id = '{_id}' AND sequence_number = 1");
 
     public sealed record Credit(long Amount) : IData;
+
+    public sealed record Charge(long Amount, long Fee) : IData;
 
     public sealed record LaterCredit(long Amount, long Bonus = 0) : IData;
 
@@ -165,6 +192,18 @@ public sealed class PartlyReadDataSpec(PartlyReadDataSpec.JsonNode fixture) : IC
         public Task InitializeAsync() => Node.InitializeAsync();
 
         public Task DisposeAsync() => ((IAsyncLifetime)Node).DisposeAsync();
+    }
+
+    /// <summary>Never confirms a decision, so that each instance is asked to carry it out.</summary>
+    private sealed class SlowGuard(string name, ConcurrentQueue<object> finished) : ParticipantActor
+    {
+        public override string PersistenceId => name;
+
+        protected override void Prepare(TransactionId id, object operation) => CastVote(id, Vote.Yes);
+
+        protected override void Finish(TransactionId id, object operation, Decision decision) => finished.Enqueue(operation);
+
+        protected override void OnMessage(object message) => Unhandled(message);
     }
 
     private sealed class Wallet(string id) : TransactionalActor<Credit>(new(0))

@@ -109,6 +109,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private protected BranchTraces Traces { get; }
 
+    /// <summary>Whether <see cref="Finish"/> may use its operation.</summary>
+    private protected virtual bool FinishesByOperation => true;
+
     /// <summary>Decisions that the application has yet to be told, because their events are not durable.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _host.Driver.Untold.OfType<FinishBranch>();
 
@@ -363,7 +366,16 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         }
     }
 
-    private protected virtual void Do(FinishBranch finish) => Finish(finish.Transaction.Id, Read(finish.Operation), finish.Decision);
+    private protected virtual void Do(FinishBranch finish)
+    {
+        // After a rollback, the vote may be that of a later release. Its decision stays unfinished until that release returns.
+        var (id, operation) = (finish.Transaction.Id, Read(finish.Operation));
+        var hasPrepared = FinishesByOperation && Role.Find(id) is { State: BranchState.Finishing, IsReadOnly: false };
+        if (hasPrepared && Wiring.OperationChecks.FindUnknownMember(finish.Operation, operation) is { } problem)
+            Reports.ReportState(OwnRecovery.Restrict(RecoveryResult.Doubtful(problem) with { EndsWithRollout = true }));
+        else
+            Finish(id, operation, finish.Decision);
+    }
 
     private protected object Read(Operation operation) => Wiring.Read(operation);
 

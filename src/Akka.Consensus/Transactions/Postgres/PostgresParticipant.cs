@@ -237,6 +237,8 @@ public sealed partial class PostgresParticipant : ParticipantActor
     /// An answer to a probe would admit calls, which would hold the keys of other participants while
     /// this one cannot vote. Other queries need only the journal.
     /// </summary>
+    private protected override bool FinishesByOperation => false;
+
     private protected override bool Ignores(Core.IMessage message) => !_hasBegun && message is ReceiptQuery { IsProbe: true };
 
     /// <summary>It precedes the first incarnation, whose row would show that the database has been used.</summary>
