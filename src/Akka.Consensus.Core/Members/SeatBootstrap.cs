@@ -19,6 +19,9 @@ internal sealed class SeatBootstrap(NodeId self, int voters, TimeSpan timeout, b
 
     private readonly NodeId _self = self;
 
+    /// <summary>The format in which the group begins.</summary>
+    public int Format { private get; init; } = Versions.Current;
+
     private bool MayFound => isFounder && !HasMetMember;
 
     public override Hello Greet(NewJournal journal) => new(Voters, IsMember: false, Founder: null, IsReply: false);
@@ -33,7 +36,7 @@ internal sealed class SeatBootstrap(NodeId self, int voters, TimeSpan timeout, b
         else if (MayFound)
         {
             var first = Membership.First(round: 1, [new Member(_self, MemberRole.Voter, LogIndex.Zero.Next, journal.Incarnation)]);
-            var seated = first with { Level = Versions.Current, HasSeats = true };
+            var seated = first with { Level = Format, HasSeats = true };
             effects.Send(RoleAddress.Acceptor(_self), new StorePledge(seated, Replaces: null));
         }
     }

@@ -55,6 +55,8 @@ internal sealed class JointSeatsSubject : Subject
         InDuels("rule 4: messages leave without a hold", SeatFlaw.SendsWithoutAHold, "L1"),
         New("rule 7: every seat bootstraps", GroupFlaw.EverySeatBootstraps, SeatedGroup.OneGroup),
         New("rule 8: tokens not raised", GroupFlaw.TokensNotRaised, "L2"),
+        new("rule 8: locks granted before format 7", request => Run(request, GroupFlaw.GrantsInFormat6, SeatFlaw.None, hasOldLog: true),
+            Seeds: 100, "L2"),
         New("rule 10: rows never written again", SeatFlaw.NeverRewrites, Liveness.Rule(RowLosses.Repairs)),
         New("rule 11: no wait after a rollback", SeatFlaw.RollbackDoesNotWait, "L1"),
         New("rule 11: survivors outlive a rollback", SeatFlaw.SurvivorsOutliveARollback, Operations.Survivors),
@@ -74,11 +76,13 @@ internal sealed class JointSeatsSubject : Subject
         New("voters shrink for a crash", GroupFlaw.ShrinksForACrash, Operations.Crashes),
     ];
 
-    /// <summary>Every fourth seed is a duel of a former holder and its successor.</summary>
-    public override RunResult Run(RunRequest request) => Run(request, GroupFlaw.None, SeatFlaw.None, isDuel: request.Seed % 4 == 0);
+    /// <summary>Every fourth seed is a duel of a former holder and its successor. Every third begins in format 6.</summary>
+    public override RunResult Run(RunRequest request) =>
+        Run(request, GroupFlaw.None, SeatFlaw.None, isDuel: request.Seed % 4 == 0, hasOldLog: request.Seed % 3 == 0);
 
-    private static RunResult Run(RunRequest request, GroupFlaw group, SeatFlaw seat, bool isDuel = false) =>
-        new JointRun(request, JointPlan.Of(request, isDuel), new SeatedGroupCores(group), new SeatCores(seat)).Run(request.Seed);
+    private static RunResult Run(RunRequest request, GroupFlaw group, SeatFlaw seat, bool isDuel = false, bool hasOldLog = false) =>
+        new JointRun(request, JointPlan.Of(request, isDuel), new SeatedGroupCores(group) { HasOldLog = hasOldLog }, new SeatCores(seat))
+            .Run(request.Seed);
 
     private static Mutant InDuels(string name, SeatFlaw flaw, string oracle) =>
         new(name, request => Run(request, GroupFlaw.None, flaw, isDuel: true), Seeds: 300, oracle);

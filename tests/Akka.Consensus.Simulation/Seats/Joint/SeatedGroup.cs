@@ -42,8 +42,8 @@ internal sealed class SeatedGroup
 
     public MembersCluster Cluster { get; }
 
-    /// <summary>The outcomes that the applications have seen.</summary>
-    public Observations Seen { get; } = new();
+    /// <summary>The outcomes that the applications have seen. They begin with a token of an earlier group on disks.</summary>
+    public Observations Seen { get; } = new() { Token = Core.Locks.FencingToken.Of(BeginEpoch.Usual, 0) };
 
     /// <summary>The membership at the end of the chosen log.</summary>
     public Membership Membership => Cluster.Membership;

@@ -13,6 +13,7 @@ internal enum GroupFlaw
     None,
     EverySeatBootstraps,
     TokensNotRaised,
+    GrantsInFormat6,
     PolicyOfDisks,
     GrowsOneByOne,
     NeverGrows,
@@ -26,8 +27,14 @@ internal sealed class SeatedGroupCores(GroupFlaw flaw = GroupFlaw.None) : Member
 
     public Schedule? Schedule { get; set; }
 
+    /// <summary>Whether the log begins in format 6, with tokens of epoch 0, as in the restored dump of an earlier release.</summary>
+    public bool HasOldLog { get; init; }
+
     public override Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
-        new SeatBootstrap(self, template.Voters, timeout, isFounder: template.IsFounder || flaw == GroupFlaw.EverySeatBootstraps);
+        new SeatBootstrap(self, template.Voters, timeout, isFounder: template.IsFounder || flaw == GroupFlaw.EverySeatBootstraps)
+        {
+            Format = HasOldLog ? Versions.Sixth : Versions.Current,
+        };
 
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
         IReadOnlyList<ILeaderWatch> machines)
@@ -37,6 +44,8 @@ internal sealed class SeatedGroupCores(GroupFlaw flaw = GroupFlaw.None) : Member
         var role = base.NewLeaderRole(self, quorum, settings, proposer, machines);
         if (flaw != GroupFlaw.TokensNotRaised)
             role.WallClock = () => StartOfTheRun + offset + TimeSpan.FromMicroseconds(Schedule!.Now);
+        if (flaw == GroupFlaw.GrantsInFormat6)
+            role.MeetOlderNode(new Effects());
         return role;
     }
 
