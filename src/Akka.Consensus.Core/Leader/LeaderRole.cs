@@ -68,7 +68,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>Returns the Unix time, from which the tokens get their floor; null for no floor.</summary>
     public Func<TimeSpan>? WallClock { private get; set; }
 
-    /// <summary>The format of the commands in a log without a <c>Reconfigurer</c>, whose membership never changes; otherwise null.</summary>
+    /// <summary>The format of a log without a <c>Reconfigurer</c>, whose membership never changes; otherwise null.</summary>
     public int? FixedFormat { private get; set; }
 
     /// <summary>

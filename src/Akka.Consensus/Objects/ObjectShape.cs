@@ -47,7 +47,7 @@ internal sealed class ObjectShape
             .Where(field => field.IsInitOnly && field.FieldType == field.DeclaringType).ToArray();
         Choices = constants.Length > 1 ? constants : [];
         IsCollection = type.IsArray || parts.Exists(IsStandardCollection);
-        IsOrdered = IsCollection && (JsonDigest.PromisesOrder(type) || Is(type, typeof(ConcurrentStack<>)));
+        IsOrdered = IsCollection && (PromisesOrder(type) || Is(type, typeof(ConcurrentStack<>)));
         ContentFields = Array.FindAll(Fields, field => !IsStandardCollection(field.DeclaringType!));
         IsShownByText = !type.IsGenericType && IsIn(type, "System.", "Newtonsoft.Json.Linq") && type.Namespace != "System.Data"
             && type.GetMethod(nameof(ToString), Type.EmptyTypes)?.DeclaringType is { } owner
@@ -103,6 +103,14 @@ internal sealed class ObjectShape
 
     /// <summary>Whether it is a library's type whose text is its content, such as a StringBuilder or a JSON node.</summary>
     public bool IsShownByText { get; }
+
+    /// <summary>Only lists, queues and stacks promise an order.</summary>
+    public static bool PromisesOrder(Type collection)
+    {
+        var names = collection.GetInterfaces().Append(collection).Select(t => t.Name.Split('`')[0]).ToList();
+        return names.Exists(n => n is "IList" or "IReadOnlyList" or "IImmutableQueue" or "Queue" or "LinkedList"
+            or "IImmutableStack" or "Stack") && !names.Exists(n => n.EndsWith("Set", StringComparison.Ordinal));
+    }
 
     public static ObjectShape Of(Type type) => Known.GetOrAdd(type, static type => new ObjectShape(type));
 

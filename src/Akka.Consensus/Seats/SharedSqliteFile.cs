@@ -30,8 +30,8 @@ internal static class SharedSqliteFile
             RequireAbsolutePath(plugin.ConnectionString ?? plugin.ConnectionStringOfOptions, environment);
             foreach (var transport in TransportCheck.Enabled(config))
             {
-                var key = config.GetString($"{transport}.public-hostname", "") is "" ? "hostname" : "public-hostname";
-                RequireLoopback(config.GetString($"{transport}.{key}", ""), $"the hostname of WithRemoting ({transport}.{key})", environment);
+                var key = transport + (config.GetString($"{transport}.public-hostname", "") is "" ? ".hostname" : ".public-hostname");
+                RequireLoopback(config.GetString(key, ""), $"the hostname of WithRemoting ({key})", environment);
             }
         }
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Objects;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus;
@@ -93,16 +94,8 @@ internal sealed class JsonDigest(JsonSerializerOptions options)
         return digest;
     }
 
-    /// <summary>Only lists, queues and stacks promise an order.</summary>
-    public static bool PromisesOrder(Type collection)
-    {
-        var names = collection.GetInterfaces().Append(collection).Select(t => t.Name.Split('`')[0]).ToList();
-        return names.Exists(n => n is "IList" or "IReadOnlyList" or "IImmutableQueue" or "Queue" or "LinkedList"
-            or "IImmutableStack" or "Stack") && !names.Exists(n => n.EndsWith("Set", StringComparison.Ordinal));
-    }
-
     private bool IsOrdered(Type collection) =>
-        _isOrdered.TryGetValue(collection, out var known) ? known : _isOrdered[collection] = PromisesOrder(collection);
+        _isOrdered.TryGetValue(collection, out var known) ? known : _isOrdered[collection] = ObjectShape.PromisesOrder(collection);
 
     private JsonTypeInfo? InfoOf(Type? type) => type is null ? null : options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
 

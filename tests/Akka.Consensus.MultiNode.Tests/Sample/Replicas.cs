@@ -88,7 +88,8 @@ internal sealed partial class Replicas : IAsyncDisposable
     /// <summary>Starts a further member, which does not vote.</summary>
     public async Task<LoggedProcess> StartNonVoterAsync()
     {
-        var process = Start((FreePorts.Take(1), FreePorts.Take(1)), "--Consensus:Name=");
+        var process = Start((FreePorts.Take(1), FreePorts.Take(1)), "--Consensus:Name=",
+            $"--Consensus:ContactPoints={string.Join(',', Enumerable.Range(0, Count).Select(AddressOf))}");
         await process.SaidAsync("Welcome from");
         return process;
     }

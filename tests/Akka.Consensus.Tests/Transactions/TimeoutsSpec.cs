@@ -93,6 +93,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
         ["IReplicatedLocks.ListEventsAsync"] = t => Locks.ListEventsAsync(timeout: t),
         ["IReplicatedLocks.ResolveAsync"] = t => Locks.ResolveAsync(new RequestId(new SessionId(1), 1), t),
         ["IReplicatedLocks.ForceReleaseAsync"] = t => Locks.ForceReleaseAsync("nobody's", new FencingToken(1), "me", t),
+        ["IReplicatedLocks.EndDelayAsync"] = t => Locks.EndDelayAsync("nobody's", new FencingToken(1), "me", t),
         ["IReplicatedLocks.EndSessionAsync"] = t => Locks.EndSessionAsync(1L << 40, "me", t),
         ["IReplicatedLocks.GetStatusAsync"] = t => Locks.GetStatusAsync(t),
         ["IReplicatedLock.AcquireAsync"] = async t => await (await Locks.Get("acquired").AcquireAsync(t)).ReleaseAsync(),
