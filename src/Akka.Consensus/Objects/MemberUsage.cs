@@ -95,6 +95,14 @@ internal sealed class MemberUsage
     /// <summary>Whether the sender has used more members than are in use here, apart from the retired ones.</summary>
     public bool UsesFewerThan(Value hashes) => FindSurplus(hashes) is not null;
 
+    /// <summary>Whether a member with these names is in use here, in the spelling of any naming policy.</summary>
+    public bool Uses((string Parent, string Name) path) =>
+        _uses.Any(use => use.Value > 0 && AreAlike(use.Key.Parent, path.Parent) && AreAlike(use.Key.Name, path.Name));
+
+    private static bool AreAlike(string one, string other) =>
+        one.Where(char.IsLetterOrDigit).Select(char.ToUpperInvariant)
+            .SequenceEqual(other.Where(char.IsLetterOrDigit).Select(char.ToUpperInvariant));
+
     /// <returns>The sender's members that are not retired; null unless they are more than those in use here.</returns>
     private List<ushort>? FindSurplus(Value hashes)
     {

@@ -13,6 +13,9 @@ internal sealed record DroppedMember(Type Owner, string Name)
     /// <summary>The JSON from which the marked object was read, if that is needed to pass it on.</summary>
     public byte[]? Source { get; init; }
 
+    /// <summary>This and all further dropped members: the name in the JSON, and that in C# of the member that contains it.</summary>
+    public HashSet<(string Parent, string Name)> Paths { get; } = [];
+
     /// <summary>The cause and the remedy.</summary>
     public string Problem => $"{Owner.Name} was written with a member that this release lacks: '{Name}'. Complete the rollout. If you have "
         + $"renamed the member, keep its stored name with [JsonPropertyName(\"{Name}\")]. If you have removed it on purpose, add "

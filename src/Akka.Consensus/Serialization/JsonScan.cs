@@ -167,7 +167,7 @@ internal ref struct JsonScan
         {
             var subtype = SubtypeOf(reader, layout, subtypes);
             if (subtype is null)
-                Drop(layout, subtypes.TypeDiscriminatorPropertyName);
+                Drop(layout, parent, subtypes.TypeDiscriminatorPropertyName);
             layout = subtype;
         }
 
@@ -221,7 +221,7 @@ internal ref struct JsonScan
                 IsExtended = HasNoPlainForm = true;
                 Dropped ??= key.Dropped;
                 if (key._misspelled is [var (start, length, _), ..])
-                    Drop(keys, Encoding.UTF8.GetString(key._json.Slice(start, length)));
+                    Drop(keys, parent, Encoding.UTF8.GetString(key._json.Slice(start, length)));
             }
 
             reader.Read();
@@ -262,7 +262,7 @@ internal ref struct JsonScan
         }
 
         if (!layout.KeepsUnknownMembers && reader.Read() && !IsBlank(reader))
-            Drop(layout, name);
+            Drop(layout, parent, name);
         return null;
     }
 
@@ -275,6 +275,9 @@ internal ref struct JsonScan
         bool IsNamed(string retired) => retired == name || policy?.ConvertName(retired) == name;
     }
 
-    private void Drop(JsonLayout owner, string name) =>
+    private void Drop(JsonLayout owner, string parent, string name)
+    {
         Dropped ??= new DroppedMember(owner.Info.Type, Printable.Text(PlainText.Shorten(name, MaxNameLength)));
+        Dropped.Paths.Add((parent, name));
+    }
 }

@@ -87,6 +87,17 @@ public sealed class PartlyReadDataSpec(PartlyReadDataSpec.JsonNode fixture) : IC
             OperationChecks.Of(System).Inspect(operation, Operations.Write(System, operation), out _) with { Manifest = readAs });
     }
 
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(0, false)]
+    public void A_dropped_member_should_not_be_hidden_by_its_namesake_in_another_type(long feeOfReturn, bool isDropped)
+    {
+        var (checks, later) = (OperationChecks.Of(System), new LaterBasket("EUR", new([new(100, Fee: 1)]), new([new(20, feeOfReturn)])));
+        var written = checks.Inspect(later, Operations.Write(System, later), out _) with { Manifest = nameof(Basket) };
+
+        Assert.Equal(isDropped, checks.FindUnknownMember(written, Operations.Read(System, written)) is not null);
+    }
+
     [Fact]
     public async Task A_participant_should_not_finish_an_operation_that_it_has_read_in_part()
     {
@@ -161,6 +172,12 @@ public sealed class PartlyReadDataSpec(PartlyReadDataSpec.JsonNode fixture) : IC
     {
         public long Cents => 100 * Amount;
     }
+
+    public sealed record Part<T>(IReadOnlyList<T> Lines);
+
+    public sealed record Basket(Part<Charge> Orders, Part<Credit> Returns) : IData;
+
+    public sealed record LaterBasket(string Currency = "EUR", Part<Charge>? Orders = null, Part<Charge>? Returns = null) : IData;
 
     public sealed class CreditRow : IData
     {

@@ -114,7 +114,12 @@ internal static class Operations
             system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
 
         // JSON does not show that a member is computed, or has a default such as "EUR". The sender's hashes do.
-        if (operation.Members is { } used && DroppedMember.Of(read) is not null && !new MemberUsage(read).UsesFewerThan(used))
+        if (operation.Members is not { } used || DroppedMember.Of(read) is not { } dropped)
+            return read;
+
+        // They have only names, so they prove nothing about a member whose namesake in another type is in use.
+        var usage = new MemberUsage(read);
+        if (!usage.UsesFewerThan(used) && !dropped.Paths.Any(usage.Uses))
             DroppedMember.Unmark(read);
         return read;
     }
