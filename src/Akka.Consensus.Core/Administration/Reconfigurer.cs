@@ -192,13 +192,14 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     /// reads none, but the raise would keep it from ever replacing a voter.
     /// </summary>
     /// <remarks>
-    /// A leader with seats that awaits the format grants no lock meanwhile, so it does not wait for stopped members. It has met no older
+    /// A leader with seats that awaits the format grants no lock meanwhile, so it gives up on silent members. It has met no older
     /// node, and whichever replica starts next takes their seats.
     /// </remarks>
     private bool AreAllUpgraded(TimeSpan now)
     {
-        var (monitor, omitsStopped) = (Monitor(now), Membership.HasSeats && leader.AwaitsFormat);
-        return Membership.Members.All(m => monitor.VersionOf(now, m) >= Versions.Current || (omitsStopped && monitor.IsStopped(now, m)))
+        var (monitor, times) = (Monitor(now), new VoterTimes(settings.ElectionTimeout));
+        var patience = Membership.HasSeats && leader.AwaitsFormat ? times.FormatPatience : TimeSpan.MaxValue;
+        return Membership.Members.All(m => monitor.VersionOf(now, m) >= Versions.Current || monitor.SilenceOf(now, m) >= patience)
             && !Autopilot.ExpectsOlderNewcomer(now, Membership, monitor);
     }
 

@@ -24,6 +24,12 @@ internal sealed record VoterTimes(TimeSpan Timeout)
     /// <summary>How long a node without a group looks for other members before it lets a restored group add it.</summary>
     public TimeSpan Search => 10 * Timeout;
 
+    /// <summary>
+    /// How long a leader that awaits a format waits for a silent member, which may be a paused process of an older version. The raise would
+    /// shut that out. This exceeds the default time to live of a session, so such a process is downed then, and restarts.
+    /// </summary>
+    public TimeSpan FormatPatience => 12 * Timeout;
+
     /// <summary>How long a voter may be unresponsive before it swaps roles with a learner. A restart takes less.</summary>
     public TimeSpan Swap { get; init; } = 30 * Timeout;
 

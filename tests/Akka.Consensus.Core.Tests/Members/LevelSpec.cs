@@ -134,12 +134,13 @@ public sealed class LevelSpec
     [Theory]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public void A_group_that_starts_from_a_dump_should_not_wait_for_its_stopped_members(bool hasSeats, bool rises)
+    public void A_group_that_starts_from_a_dump_should_give_up_on_its_silent_members(bool hasSeats, bool rises)
     {
         var group = new ChangingGroup(At(Versions.Sixth, "d") with { HasSeats = hasSeats });
         group.Voters.Remove("c");
 
-        group.Run(ticks: 20);
+        // A process that is paused for less than the time to live of its session must still be able to return.
+        group.Run(ticks: 100);
         Assert.Null(group.Proposed);
         group.Run();
 
