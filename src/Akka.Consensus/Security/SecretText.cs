@@ -60,6 +60,6 @@ internal static partial class SecretText
     private static partial Regex Base64Run();
 
     // Words in any usual style, each of which may end with a small number.
-    [GeneratedRegex("""^(?>([A-Z]?[a-z]{2,}|(?<![A-Za-z0-9])([A-Z]+|[a-z]|[0-9]{1,2})(?![A-Za-z]))[0-9]{0,2}|[-_:" ])*$""")]
+    [GeneratedRegex("""^(?>([A-Z]?[a-z]{2,}|Id|In|To|(?<![A-Za-z0-9])([A-Z]+|[a-z]|[0-9]{1,2})(?![A-Za-z]))[0-9]{0,2}|[-_:" ])*$""")]
     private static partial Regex Words();
 }

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Security;
 using Microsoft.Extensions.Configuration;
 using Xunit;
 
@@ -45,6 +46,16 @@ public sealed class ConfigurationSectionSpec
     [InlineData("'Consensus' is missing")]
     public void What_could_be_misread_should_be_refused_by_its_key(string message, params string[] entries) =>
         Assert.Contains(message, Assert.Throws<ConsensusConfigurationException>(() => Bind(entries)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void No_name_of_an_option_or_a_setting_should_be_hidden_as_a_secret()
+    {
+        var options = new[] { typeof(ConsensusOptions), typeof(ConsensusTlsOptions) }.SelectMany(type => type.GetProperties());
+        var names = options.Select(option => option.Name).Concat(Consensus.DefaultConfig().Leaves().Select(leaf => leaf.Path)
+            .Where(path => path.StartsWith("akka.consensus.", StringComparison.Ordinal)));
+
+        Assert.All(names, name => Assert.Equal(name, SecretText.OfName(name)));
+    }
 
     private static Config Bind(params string[] entries)
     {
