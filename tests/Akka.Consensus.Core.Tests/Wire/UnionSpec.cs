@@ -25,8 +25,8 @@ public sealed class UnionSpec
         Assert.Null(LossOf<Lines>(new List<int> { 1 }));
         Assert.Null(LossOf<Step>(new Draft { Text = "a" }));
         Assert.Null(LossOf(new Id(3)));
+        Assert.Null(LossOf<Payment>(new Cash(1)));
 
-        Assert.Contains("ambiguous", LossOf<Payment>(new Cash(1)), StringComparison.Ordinal);
         Assert.Contains("reverse order", _json.FindProblem(typeof(History)), StringComparison.Ordinal);
     }
 

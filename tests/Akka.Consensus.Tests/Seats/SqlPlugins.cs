@@ -8,6 +8,7 @@ internal static class SqlPlugins
 {
     /// <summary>The configuration of an application whose default plugins use a database.</summary>
     public static Config For(string provider, string connection) => ConfigurationFactory.ParseString($$"""
+        akka.remote.dot-netty.tcp.hostname = 127.0.0.1
         akka.persistence {
           journal.plugin = "akka.persistence.journal.sql"
           journal.sql { provider-name = "{{provider}}", connection-string = {{Quoted(connection)}}, circuit-breaker.reset-timeout = 1h }
