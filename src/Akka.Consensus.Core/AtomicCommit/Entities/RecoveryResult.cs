@@ -19,11 +19,17 @@ internal sealed record RecoveryResult(bool MayServe, bool MayVote, bool MayTakeS
     /// <summary>Whether a node with a newer release can vote, so that a refused call should try again.</summary>
     public bool EndsWithRollout { get; init; }
 
+    /// <summary>Whether the state may be wrong, so that the actor must not show it either.</summary>
+    public bool DoubtsState { get; init; }
+
     /// <summary>The journal is damaged, but the votes do not depend on it, or an operator has accepted the state.</summary>
     public static RecoveryResult Accepted(string problem) => KeepsEvents with { Problem = problem };
 
     /// <summary>The state may be wrong. Other participants still depend on the votes that it has.</summary>
-    public static RecoveryResult Doubtful(string problem) => new(MayServe: true, false, false, false, problem);
+    public static RecoveryResult Doubtful(string problem) => CannotVote(problem) with { DoubtsState = true };
+
+    /// <summary>Nothing is known against the state, but the journal could not keep a vote.</summary>
+    public static RecoveryResult CannotVote(string problem) => new(MayServe: true, false, false, false, problem);
 
     public static RecoveryResult Unusable(string problem) => Doubtful(problem) with { MayServe = false };
 
@@ -35,6 +41,7 @@ internal sealed record RecoveryResult(bool MayServe, bool MayVote, bool MayTakeS
         {
             MayTakeSnapshots = MayTakeSnapshots && other.MayTakeSnapshots,
             MayDelete = MayDelete && other.MayDelete,
+            DoubtsState = DoubtsState || other.DoubtsState,
         };
     }
 }

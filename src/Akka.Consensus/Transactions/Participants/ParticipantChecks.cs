@@ -57,8 +57,8 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
         var result = RecoveryResult.Sound;
         if (type.Contains("RedisJournal", StringComparison.Ordinal))
         {
-            result = RecoveryResult.Doubtful($"The journal {plugin} accepts a repeated sequence number, so two instances of a participant "
-                + $"could both vote. {ReplayCheck.FencingRemedy}");
+            result = RecoveryResult.CannotVote($"The journal {plugin} accepts a repeated sequence number, so two instances of a "
+                + $"participant could both vote. {ReplayCheck.FencingRemedy}");
         }
         else if (type.Contains("MemoryJournal", StringComparison.Ordinal)
             || IsSqliteInMemory(config.GetConfig(plugin)))
@@ -67,8 +67,8 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
             if (isForDevelopment || context.System.Settings.Setup.Get<TestKitSetup>().HasValue)
                 Problems.Report($"{ParticipantProblems.InMemoryJournal} {plugin}. Production needs a durable journal.", degrades: true);
             else
-                result = RecoveryResult.Doubtful($"The journal {plugin} loses its events when the process stops. Configure a durable one, "
-                    + "for example with WithSqlPersistence. For development, call WithConsensusForDevelopment.");
+                result = RecoveryResult.CannotVote($"The journal {plugin} loses its events when the process stops. Configure a durable "
+                    + "one, for example with WithSqlPersistence. For development, call WithConsensusForDevelopment.");
         }
 
         return result;

@@ -132,9 +132,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    // A state that is not good enough for a vote is not good enough for an answer, or for a handler that calls Akka's Persist.
+    // A state that may be wrong must reach neither an answer nor a handler that calls Akka's Persist.
     private TState CurrentState => _argument.IsSet ? _argument.State
-        : _core.Objection is not { } problem ? _core.State
+        : OwnRecovery.StateDoubt is not { } problem ? _core.State
         : throw new DoubtfulStateException($"{PersistenceId} cannot read its state. {problem}");
 
     bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;

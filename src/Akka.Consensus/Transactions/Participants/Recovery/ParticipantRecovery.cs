@@ -142,6 +142,9 @@ internal sealed class ParticipantRecovery
         }
     }
 
+    /// <summary>Why the state may be wrong; null if nothing says so.</summary>
+    public string? StateDoubt => _result.DoubtsState ? _result.Problem : null;
+
     /// <summary>Call it after the last event.</summary>
     /// <param name="ofSetup">What is wrong with the participant's journal or place.</param>
     public RecoveryResult Complete(RecoveryResult ofSetup)
