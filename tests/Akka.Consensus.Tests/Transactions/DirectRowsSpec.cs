@@ -186,6 +186,20 @@ public sealed class DirectRowsSpec(PostgresServer server) : TestBed, IClassFixtu
     }
 
     [Fact]
+    public async Task Lone_deferred_handlers_should_not_open_the_circuit_breaker_of_the_plugin()
+    {
+        await StartAsync();
+        var writer = Writer("deferring");
+        await EventsAsync(writer);
+
+        // The plugin fails a write without events, and ten failures in a row open its circuit breaker.
+        for (var i = 0; i < 20; i++)
+            Assert.Equal("stored", await writer.Ask<string>("write behind a deferred handler", Patience));
+
+        Assert.Equal(40, (await EventsAsync(Writer("deferring", isDirect: false))).Length);
+    }
+
+    [Fact]
     public async Task A_cancelled_commit_should_not_be_confirmed()
     {
         using var pair = new PostgresWithStandby();

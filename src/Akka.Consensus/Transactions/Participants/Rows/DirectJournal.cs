@@ -75,6 +75,12 @@ internal sealed class DirectJournal
         while (_waiting.TryPeek(out var next) && !writers.Contains(next.From.PersistenceId) && rows < MaxRows && bytes < MaxBytes)
         {
             _waiting.TryDequeue(out _);
+            if (next.Message is WriteMessages deferred && !next.From.AwaitsPlugin && !deferred.Messages.Any(part => part is AtomicWrite))
+            {
+                RunHandlers(deferred);
+                continue;
+            }
+
             if (!isOpen || next.Rows is null || next.From.AwaitsPlugin)
             {
                 Forward(next);
@@ -117,6 +123,16 @@ internal sealed class DirectJournal
         write.PersistentActor.Tell(WriteMessagesSuccessful.Instance, _plugin);
         foreach (var row in request.Rows!)
             write.PersistentActor.Tell(new WriteMessageSuccess(row.Event, write.ActorInstanceId), row.Event.Sender);
+    }
+
+    /// <summary>
+    /// The plugin fails a write of only deferred handlers. It sees few successful writes in between, so its circuit breaker would open.
+    /// </summary>
+    private void RunHandlers(WriteMessages write)
+    {
+        write.PersistentActor.Tell(WriteMessagesSuccessful.Instance, _plugin);
+        foreach (var handler in write.Messages)
+            write.PersistentActor.Tell(new LoopMessageSuccess(handler.Payload, write.ActorInstanceId), handler.Sender);
     }
 
     private void Forward(Request request) => _plugin.Tell(request.Message is WriteMessages write
