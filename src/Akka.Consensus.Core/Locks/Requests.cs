@@ -203,7 +203,7 @@ internal enum ForceTarget
     Delay,
 }
 
-/// <summary>An operator takes a lock away from its holder, or ends its lock delay.</summary>
+/// <summary>An operator force-releases a lock, or ends its lock delay.</summary>
 /// <param name="Name">The lock.</param>
 /// <param name="Token">The holder's token, so that a late command cannot take the lock from another holder.</param>
 /// <param name="By">The operator, for the history and for the holder.</param>

@@ -45,7 +45,7 @@ internal sealed class ExtendedJson(JsonSerializerOptions plain) : JsonConverterF
             TypeInfoResolver = plain.TypeInfoResolver!.WithAddedModifier(info => OmitFailingProperties(info, plain)),
         };
 
-        // A converter would begin the ids of references anew.
+        // A converter would restart the ids of references.
         if (plain.ReferenceHandler is null || plain.ReferenceHandler == ReferenceHandler.IgnoreCycles)
             extended.Converters.Add(new ExtendedJson(plain));
         extended.MakeReadOnly();
