@@ -19,6 +19,9 @@ internal sealed record Abort(AbortCause Cause, int? Participant, string Reason)
     public static string TooOldFor(string participant, Transaction transaction) => $"{TooOld}{transaction.Coordinator} as expired. "
         + $"If this repeats, a new group has reused that id. Bootstrap the group with new node ids. The participant is {participant}.";
 
+    /// <summary>What a voter's checkpoint keeps of a reason. A participant's text may have data that the application has erased.</summary>
+    public static string? ForCheckpoint(string? reason) => reason?.StartsWith(NoVote, StringComparison.Ordinal) == true ? reason : null;
+
     /// <summary>Voters store only the reason, so a missing vote is recognized by its text.</summary>
     public static Abort Of(Transaction transaction, Outcome outcome)
     {

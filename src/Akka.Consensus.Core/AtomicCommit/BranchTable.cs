@@ -55,6 +55,16 @@ internal sealed class BranchTable
     /// <inheritdoc cref="RecentOutcomes{TKey, T}.Expire"/>
     public void Expire(int least, Predicate<TransactionResult> hasExpired) => _ended.Expire(least, hasExpired);
 
+    /// <summary>Drops the reasons of refusals, and the results of decided transactions.</summary>
+    public void EraseResults()
+    {
+        var outcomes = _ended.Items.ToList();
+        _ended.Clear();
+        outcomes.ForEach(outcome => _ended.Add(outcome with { Reason = null }));
+        foreach (var branch in Open.Where(b => b.State == BranchState.Done))
+            branch.Detail = null;
+    }
+
     public void TrimExcess() => _ended.TrimExcess();
 
     /// <summary>Transactions without a vote are not part of it. A stacked vote follows its predecessor.</summary>

@@ -153,9 +153,10 @@ internal class CoordinatorState
     private void Checkpoint(Effects effects)
     {
         _checkpointed.Restore(_forgotten.Items);
-        var kept = new CoordinatorCheckpoint(_rounds.LastReserved, [.. _begun.Values], [.. _active.Values], [.. _ended.Items],
-            _forgotten.Items);
-        effects.Persist(kept with { Aborting = [.. _aborting.Values] });
+        var kept = new CoordinatorCheckpoint(_rounds.LastReserved, [.. _begun.Values], [.. _active.Values],
+            [.. _ended.Items.Select(ended => ended with { Reason = Abort.ForCheckpoint(ended.Reason) })], _forgotten.Items);
+        var aborting = _aborting.Values.Select(aborted => aborted with { Reason = Abort.ForCheckpoint(aborted.Reason) ?? "" });
+        effects.Persist(kept with { Aborting = [.. aborting] });
         _rows = 0;
     }
 

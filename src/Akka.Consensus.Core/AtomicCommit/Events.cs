@@ -162,11 +162,14 @@ internal sealed record ParticipantCheckpoint(IReadOnlyList<BranchSnapshot> Branc
     /// <summary>The outcomes of recent requests.</summary>
     public IReadOnlyList<Receipt> Receipts { get; init; } = [];
 
-    /// <summary>The blocks of earlier requests whose callers have chosen the ids. An instance of release 1.0 ignores them.</summary>
+    /// <summary>The blocks of earlier requests whose callers have chosen the ids.</summary>
     public IReadOnlyList<OldId[]> OldIds { get; init; } = [];
 
     /// <summary>Like <see cref="OldIds"/>, for generated ids.</summary>
     public IReadOnlyList<OldId[]> OldGeneratedIds { get; init; } = [];
+
+    /// <inheritdoc cref="Requests.OldIds.ForgottenUpTo"/>
+    public TimeSpan? IdsForgottenUpTo { get; init; }
 
     /// <summary>The barriers of recently aborted requests.</summary>
     public IReadOnlyList<RequestBarrier> Barriers { get; init; } = [];

@@ -226,6 +226,13 @@ internal class ParticipantRole : IRole
     public void RefuseWork(RecoveryResult doubt) =>
         (Objection, MayHaveLostVotes) = ((doubt.EndsWithRollout ? AbortCause.Conflict : AbortCause.Failed, doubt.Problem!), true);
 
+    /// <summary>Keeps only the ids and outcomes of ended transactions. Whatever the application has said about them is dropped.</summary>
+    public void EraseResults()
+    {
+        _table.EraseResults();
+        Receipts.EraseResults();
+    }
+
     /// <summary>Follows a correction of the wall clock. Receipts keep their age, so that none expires early.</summary>
     public void ObserveWallClock(TimeSpan offset, Effects effects) => _history.ObserveWallClock(offset, effects);
 

@@ -133,11 +133,21 @@ internal static class RequestMapping
     public static ReceiptQuery FromProto(Proto.ReceiptQuery query) => new(new ClientId(query.Client), query.Number, FromProto(query.Key),
         query.IsFenced, query.HasBarrierSeed ? query.BarrierSeed : null);
 
-    public static Proto.ReceiptReport ToProto(ReceiptReport report) =>
-        new() { Client = report.Client.Value, Number = report.Number, Receipt = ToProto(report.Receipt), Barrier = report.Barrier };
+    public static Proto.ReceiptReport ToProto(ReceiptReport report) => new()
+    {
+        Client = report.Client.Value,
+        Number = report.Number,
+        Receipt = ToProto(report.Receipt),
+        Barrier = report.Barrier,
+        RemembersAll = report.RemembersAll,
+    };
 
     public static ReceiptReport FromProto(Proto.ReceiptReport report) =>
-        new(new ClientId(report.Client), report.Number, FromProto(report.Receipt)) { Barrier = report.Barrier };
+        new(new ClientId(report.Client), report.Number, FromProto(report.Receipt))
+        {
+            Barrier = report.Barrier,
+            RemembersAll = report.RemembersAll,
+        };
 
     private static Proto.RequestKey ToProto(UInt128 key) => new() { High = (ulong)(key >> 64), Low = (ulong)(key & ulong.MaxValue) };
 

@@ -198,6 +198,8 @@ internal static class TransactionEventMapping
             Marks = { kept.Marks.Select(mark => new Proto.PruningMark { SequenceNr = mark.SequenceNr, AtTicks = mark.At.Ticks }) },
             DeletedUpTo = kept.DeletedUpTo,
         };
+        if (kept.IdsForgottenUpTo is { } forgotten)
+            proto.IdsForgottenUpToTicks = forgotten.Ticks;
         proto.Branches.AddRange(kept.Branches.Select(Write));
         proto.Ended.AddRange(kept.Ended.Select(Write));
         proto.Left.AddRange(kept.Left.Select(Write));
@@ -216,6 +218,7 @@ internal static class TransactionEventMapping
             Barriers = proto.Barriers.Select(RequestMapping.FromProto).ToArray(),
             Marks = proto.Marks.Select(mark => new PruningMark(mark.SequenceNr, TimeSpan.FromTicks(mark.AtTicks))).ToArray(),
             DeletedUpTo = proto.DeletedUpTo,
+            IdsForgottenUpTo = proto.HasIdsForgottenUpToTicks ? TimeSpan.FromTicks(proto.IdsForgottenUpToTicks) : null,
             Owner = OwnerFrom(proto.Owner),
         };
 

@@ -34,7 +34,16 @@ public sealed class ExecutionSpec
     [InlineData("is forgotten", "none silent", Late, "InDoubt")]
     [InlineData("Repeated", "none none", InTime, "Forgotten")]
     [InlineData("Repeated", "none silent", Late, "InDoubt")]
-    [InlineData("Refused", "silent silent", InTime, "Aborted Refused")]
+    [InlineData("Refused", "refusal silent", InTime, "Aborted Refused")]
+    [InlineData("Refused", "silent silent", InTime, "Await 0")]
+    [InlineData("Refused", "refusal? silent", InTime, "Await 1")]
+    [InlineData("Refused", "refusal? silent", Late, "InDoubt Refused")]
+    [InlineData("Refused", "refusal? none?", InTime, "Aborted Refused")]
+    [InlineData("only asks", "refusal? silent", Late, "InDoubt")]
+    [InlineData("gets no turn", "none? skipped", InTime, "InDoubt Overloaded")]
+    [InlineData("Failed", "none? silent", InTime, "Await 1")]
+    [InlineData("Timeout", "none? silent", Late, "InDoubt Timeout")]
+    [InlineData("Precondition", "none? none?", InTime, "Aborted Precondition")]
     [InlineData("Refused", "refusal foreign", InTime, "Mismatch")]
     [InlineData("Overloaded", "none silent", InTime, "Aborted Overloaded")]
     [InlineData("Overloaded", "silent silent", InTime, "InDoubt Overloaded")]
@@ -129,17 +138,21 @@ public sealed class ExecutionSpec
         };
     }
 
+    /// <summary>A question mark stands for a participant that has forgotten some ids.</summary>
     private static ReceiptReport? ReportOf(string report)
     {
         var commit = new Receipt(Tag.Key, Tag.Digest, IsRepeatable: true, TimeSpan.Zero, Result: null, Refusal: null);
-        return report is "silent" or "skipped" ? null : new ReceiptReport(new ClientId("c"), 1, report switch
+        return report is "silent" or "skipped" ? null : new ReceiptReport(new ClientId("c"), 1, report.TrimEnd('?') switch
         {
             "commit" => commit,
             "dropped" => commit with { Result = Receipt.DroppedResult },
             "refusal" => commit with { Refusal = "no" },
             "foreign" => commit with { Digest = 2 },
             _ => null,
-        });
+        })
+        {
+            RemembersAll = !report.EndsWith('?'),
+        };
     }
 
     private static string Describe(Step step) => step.GetType().Name + step switch

@@ -177,6 +177,61 @@ public sealed class ReceiptsSpec
         Assert.Equal(AbortCause.Repeated, Attempt(entity, 0, TimeSpan.FromSeconds(200)));
     }
 
+    [Fact]
+    public void A_participant_should_know_for_a_day_that_it_has_dropped_an_id_early()
+    {
+        var (entity, restarted, ofFormerRelease) = (NewEntity(Small), NewEntity(Settings), NewEntity(Small));
+        for (var key = 0u; key < 150; key++)
+            Attempt(entity, key, TimeSpan.Zero);
+        Attempt(entity, 150, Hour);
+        Assert.True(entity.Receipts.RemembersAll(Hour));
+
+        for (var key = 151u; key < 300; key++)
+            Attempt(entity, key, Hour);
+        Attempt(entity, 300, 2 * Hour);
+        restarted.Recover(entity.CreateCheckpoint());
+        ofFormerRelease.Recover(entity.CreateCheckpoint() with { IdsForgottenUpTo = null });
+
+        Assert.All([entity, restarted, ofFormerRelease], each => Assert.False(each.Receipts.RemembersAll(2 * Hour)));
+        Assert.True(restarted.Receipts.RemembersAll(Day + Hour));
+    }
+
+    [Fact]
+    public void An_erasure_should_keep_the_outcomes_and_nothing_that_the_application_has_said()
+    {
+        var (entity, effects, id) = (NewEntity(Settings), new Effects(), new TransactionId("refused"));
+        Attempt(entity, 1, TimeSpan.Zero, result: new Operation(1, "secret", Value.Of("secret")));
+        var attempt = new Transaction(id, 9, CommitProtocol.TwoPhase, Voter.Node, ["p1"], [], 9);
+        entity.Receive(TimeSpan.Zero, Voter, new Prepare(attempt, Operation.None, new RequestTag(2, 0, 9, IsRepeatable: true)), effects);
+        entity.Reject(TimeSpan.Zero, id, AbortCause.Refused, "secret", effects, new Operation(1, "secret", Value.Of("secret")));
+
+        entity.EraseResults();
+
+        var kept = entity.CreateCheckpoint();
+        Assert.Equal([(Receipt.DroppedResult, null), (null, OldId.Refusal)],
+            kept.Receipts.OrderBy(receipt => receipt.Key).Select(receipt => (receipt.Result, receipt.Refusal)));
+        Assert.Equal([null, null], kept.Ended.Select(outcome => outcome.Reason));
+    }
+
+    [Fact]
+    public void The_checkpoints_of_a_voter_should_have_no_reason_of_a_participant()
+    {
+        var (settings, effects) = (new CommitSettings { MaxOutcomes = 2 }, new Effects());
+        var (coordinator, acceptor) = (new CoordinatorState(Voter.Node, settings), new Core.AtomicCommit.PaxosCommit.VoteState(settings));
+        for (var i = 1; i < 10; i++)
+        {
+            var transaction = new Transaction(new($"t{i}"), i, CommitProtocol.PaxosCommit, Voter.Node, ["p1"], [Voter.Node], i);
+            coordinator.Close(TransactionResult.Of(transaction, Decision.Abort, "secret"), effects);
+            acceptor.Recover(new Core.AtomicCommit.PaxosCommit.VotesEnded($"t{i}", transaction.SerialNumber, Decision.Abort, "secret"));
+        }
+
+        acceptor.StoreForgotten(effects);
+
+        var stored = effects.Items.Select(effect => effect.Event).ToList();
+        Assert.Equal([null, null], stored.OfType<CoordinatorCheckpoint>().Last().Ended.Select(ended => ended.Reason));
+        Assert.Equal([null, null], stored.OfType<Core.AtomicCommit.PaxosCommit.VotesCheckpoint>().Last().Ended.Select(e => e.Reason));
+    }
+
     private static Receipt ReceiptOf(uint key) => new(key, 0, IsRepeatable: true, TimeSpan.Zero, Result: null, Refusal: null);
 
     private static ParticipantRole NewEntity(CommitSettings settings) => new("p1", settings, isOneJournal: true);

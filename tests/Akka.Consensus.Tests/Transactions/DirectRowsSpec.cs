@@ -50,10 +50,14 @@ public sealed class DirectRowsSpec(PostgresServer server) : TestBed, IClassFixtu
         Assert.Equal(["direct 5", "plugin 5"], await QueryAsync(journal => journal.EventsByTag("paid", Offset.NoOffset()), 2));
         Assert.Equal(["direct 1", "direct 2", "direct 3", "direct 4", "direct 5"],
             await QueryAsync(journal => journal.AllEvents(Offset.NoOffset()).Where(each => each.PersistenceId == "direct"), 5));
+        Assert.Equal(1L, Execute("SELECT count(DISTINCT writer_uuid) FROM journal WHERE persistence_id = 'direct'"));
+
+        await StoreAsync(Writer("direct"), "of its next incarnation");
+        Assert.Equal(2L, Execute("SELECT count(DISTINCT writer_uuid) FROM journal WHERE persistence_id = 'direct' AND is_direct"));
 
         object? RowsOf(string id) => Execute($"""
             SELECT string_agg(concat(to_jsonb(j) - ARRAY['ordering', 'created', 'persistence_id', 'writer_uuid', 'is_direct', 'transaction',
-                'pid'], length(writer_uuid), ARRAY(SELECT (tag, sequence_nr, t.persistence_id = j.persistence_id) FROM tags t
+                'pid'], ARRAY(SELECT (tag, sequence_nr, t.persistence_id = j.persistence_id) FROM tags t
                 WHERE ordering_id = ordering ORDER BY tag)), E'\n' ORDER BY ordering)
             FROM journal j WHERE persistence_id = '{id}'
             """);

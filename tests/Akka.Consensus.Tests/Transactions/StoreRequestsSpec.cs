@@ -170,6 +170,26 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
     }
 
     [Fact]
+    public async Task An_erasure_should_drop_the_results_and_keep_the_ids()
+    {
+        var (run, region) = (await StartShardedAsync(), ClusterSharding.Get(System).ShardRegion(Id));
+        Assert.True((await DepositAsync()).HasResults());
+
+        run(counter => counter.Command(turn => _replies.Writer.TryWrite(turn.EraseAsync(new PayIn("", -counter.Value)))));
+        await ErasureAsync();
+
+        Assert.False((await DepositAsync()).HasResults());
+        Assert.Equal(0L, Node.Execute($"SELECT count(*) FROM snapshot WHERE persistence_id = '{Id}' AND instr(snapshot, '987654321')"));
+
+        async Task<Committed> DepositAsync()
+        {
+            var deposit = Node.Begin(new() { Id = $"deposit-{Id}" });
+            deposit.EnlistEntity(region, Id, new Move("ada", 987654321));
+            return Assert.IsType<Committed>(await deposit.ExecuteAsync(Patience));
+        }
+    }
+
+    [Fact]
     public async Task An_erasure_should_delete_nothing_without_its_snapshot()
     {
         Start();

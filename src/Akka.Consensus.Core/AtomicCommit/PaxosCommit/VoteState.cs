@@ -167,8 +167,11 @@ internal class VoteState : AcceptorState
     protected override SinglePaxos.Voted NewVoted(Ballot ballot, IReadOnlyList<Proposal> proposals) =>
         new VotesAccepted(_open[proposals[0].Instance.Name], ballot, proposals);
 
-    protected override ICheckpoint NewCheckpoint(IReadOnlyList<InstanceState> instances) =>
-        new VotesCheckpoint(instances, [.. _open.Values], [.. _ended.Items], _forgotten.Items) { Stacked = [.. _stacked.Values] };
+    protected override ICheckpoint NewCheckpoint(IReadOnlyList<InstanceState> instances)
+    {
+        var outcomes = _ended.Items.Select(ended => ended with { Reason = Abort.ForCheckpoint(ended.Reason) });
+        return new VotesCheckpoint(instances, [.. _open.Values], [.. outcomes], _forgotten.Items) { Stacked = [.. _stacked.Values] };
+    }
 
     /// <summary>Whether votes do not count yet.</summary>
     protected virtual bool AreConditional(YesVotes votes) => votes.After.Count > 0;

@@ -60,6 +60,9 @@ internal sealed record ReceiptReport(ClientId Client, long Number, Receipt? Rece
 {
     /// <summary>The token of the <see cref="RequestBarrier"/> that the query has asked for; 0 for none.</summary>
     public long Barrier { get; init; }
+
+    /// <summary>See <see cref="Receipts.RemembersAll"/>. A participant or a voter of release 2.0 leaves it false.</summary>
+    public bool RemembersAll { get; init; }
 }
 
 /// <summary>A participant's reminder to wound the younger holders for which requests still wait.</summary>

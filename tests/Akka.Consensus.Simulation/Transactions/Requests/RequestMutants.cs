@@ -35,6 +35,8 @@ internal static class RequestMutants
             new ParticipantRole(name, settings with { OldIdRetention = settings.IdRetention }, isEntity)),
         New("too few old ids are kept", RequestOracles.Once, (name, settings, isEntity) =>
             new ParticipantRole(name, settings with { MaxOldIds = settings.MaxOldIds / 4 }, isEntity)),
+        New("a participant that has forgotten ids speaks for all", RequestOracles.TrueOutcome, (name, settings, isEntity) =>
+            new ParticipantRole(name, settings, isEntity) { Receipts = new Overconfident(settings) }),
         New("attempts of one id run together", RequestOracles.Once, (name, settings, isEntity) =>
             new ParticipantRole(name, settings, isEntity) { Attempts = new Unaware() }),
         New("a lookup overlooks an attempt in doubt", RequestOracles.TrueOutcome, (name, settings, isEntity) =>
@@ -127,6 +129,11 @@ internal static class RequestMutants
     private sealed class FewReceipts(CommitSettings settings) : Receipts(settings)
     {
         protected override bool HasExpired(Receipt receipt, TimeSpan wallClock) => Count > 5;
+    }
+
+    private sealed class Overconfident(CommitSettings settings) : Receipts(settings)
+    {
+        public override bool RemembersAll(TimeSpan wallClock) => true;
     }
 
     private sealed class AnyDigest(RequestTag request, TimeSpan deadline, CommitSettings settings) : Execution(request, deadline, settings)

@@ -174,13 +174,16 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
     private bool HasLostResults(Call call) =>
         World.IsExcused(Excuse.RequestResultHasExpired, HasPassed(_byKey[call.Request.Key][0].Start, Settings.IdRetention));
 
-    /// <summary>One participant that has forgotten the id can cause an abort. To find nothing, all must have forgotten it.</summary>
+    /// <summary>An id expires early only when all participants that have stored its outcome have forgotten it.</summary>
     private bool HasExpired(Call call)
     {
         var displaced = _settled.Where(each => each.Key == call.Request.Key).Select(each => each.Role).Distinct()
             .Where(role => call.Request.Parts.Any(part => part.Participant == role.Address.Name))
             .Select(role => IsDisplaced(role, call.Request.Key)).ToList();
-        return HasExpired(call.Request.Key, displaced.Contains(true) && !(call.Outcome is Step.NotFound && displaced.Contains(false)));
+
+        // A refusal is stored by some participants only, and a repeat may have added its own to a commit.
+        var isRefusal = CallsOf(call.Request).Any(IsRefused) && call.Outcome is Step.Committed;
+        return HasExpired(call.Request.Key, displaced.Contains(true) && (isRefusal || !displaced.Contains(false)));
     }
 
     private bool HasExpired(UInt128 key, bool isDisplaced) => World.IsExcused(Excuse.RequestIdHasExpired,

@@ -170,8 +170,12 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         foreach (var (index, receipt) in receipts.Where(r => r.Item.Refusal is null && IsOwn(r.Item)))
             (_results[index], _phase) = (_results.GetValueOrDefault(index) ?? receipt.Result, Phase.Committed);
         var silent = reports.Index().Where(r => r.Item is null && !_results.ContainsKey(r.Index)).Select(r => r.Index).ToList();
+
+        // Every participant learns of a commit, so one that has forgotten no id speaks for all. Any other proves nothing, not even by a
+        // refusal, which may be that of a repeat. If all have forgotten the id, it has expired.
+        var isConclusive = silent.Count == 0 || reports.Any(report => report?.RemembersAll == true);
         if (_phase != Phase.Committed)
-            return receipts.Count > 0 ? FirstOutcomeIn(receipts) : WithoutReceipt(now, silent, silent.Count < reports.Count);
+            return receipts.Count > 0 && isConclusive ? FirstOutcomeIn(receipts) : WithoutReceipt(now, silent, isConclusive);
         _skipped = [];
         if (silent is [var awaited, ..] && before != Phase.Overloaded)
             return now < deadline ? new Step.Await(awaited) : CommitOf(_results);
@@ -211,14 +215,14 @@ internal class Execution(RequestTag request, TimeSpan deadline, CommitSettings s
         return IsOwn(first) ? outcome : new Step.Mismatch(outcome);
     }
 
-    private Step WithoutReceipt(TimeSpan now, List<int> silent, bool hasAnyResponded) => _phase switch
+    private Step WithoutReceipt(TimeSpan now, List<int> silent, bool isConclusive) => _phase switch
     {
-        Phase.Refused => new Step.Aborted(_abort!),
-        Phase.Overloaded or Phase.ResolvingOverload when hasAnyResponded => new Step.Aborted(_abort! with { Reason = ExplainOwn(_abort) }),
+        Phase.Refused when isConclusive => new Step.Aborted(_abort!),
+        Phase.Overloaded or Phase.ResolvingOverload when isConclusive => new Step.Aborted(_abort! with { Reason = ExplainOwn(_abort) }),
         Phase.Overloaded => new Step.InDoubt(_abort),
-        Phase.GivingUp when hasAnyResponded => GiveUp(silent.Cast<int?>().FirstOrDefault()),
+        Phase.GivingUp when isConclusive => GiveUp(silent.Cast<int?>().FirstOrDefault()),
         _ when now < deadline && silent.Except(_skipped).ToList() is [var awaited, ..] => new Step.Await(awaited),
-        Phase.GivingUp => new Step.InDoubt(_abort),
+        Phase.GivingUp or Phase.Refused => new Step.InDoubt(_abort),
         _ when silent.Count > 0 => new Step.InDoubt(),
         Phase.Recalling when _mayRepeat && now < _repeatUntil => RepeatForgotten(now),
         Phase.Recalling => new Step.Forgotten(),

@@ -48,6 +48,9 @@ internal sealed class OldIds(CommitSettings settings)
 
     public int Count { get; private set; }
 
+    /// <summary>The time of the newest id that was dropped, for whatever reason; null if none was.</summary>
+    public TimeSpan? ForgottenUpTo { get; private set; }
+
     /// <summary>A copy of the blocks, oldest first.</summary>
     public OldId[][] Blocks => [.. _blocks.Select(block => block.ToArray())];
 
@@ -72,8 +75,9 @@ internal sealed class OldIds(CommitSettings settings)
         Count++;
     }
 
-    public void Restore(IEnumerable<OldId[]> blocks, TimeSpan clockStep)
+    public void Restore(IEnumerable<OldId[]> blocks, TimeSpan? forgottenUpTo, TimeSpan clockStep)
     {
+        ForgottenUpTo = forgottenUpTo + clockStep;
         _blocks.Clear();
         foreach (var ids in blocks.Select(block => Array.ConvertAll(block, id => id.After(clockStep))))
             _blocks.Add(new Block(ids) { Newest = ids.Max(id => id.At) });
@@ -86,6 +90,7 @@ internal sealed class OldIds(CommitSettings settings)
         while (_blocks is [var first, ..] && (Count - first.Count >= room || wallClock - first.Newest > settings.OldIdRetention))
         {
             Count -= first.Count;
+            ForgottenUpTo = ForgottenUpTo > first.Newest ? ForgottenUpTo : first.Newest;
             _blocks.RemoveAt(0);
         }
     }

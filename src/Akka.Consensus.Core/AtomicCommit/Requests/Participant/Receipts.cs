@@ -52,6 +52,8 @@ internal class Receipts(CommitSettings settings)
 
     private int OldCount => _oldRepeatable.Count + _oldOthers.Count;
 
+    private TimeSpan? ForgottenUpTo => new[] { _oldRepeatable.ForgottenUpTo, _oldOthers.ForgottenUpTo }.Max();
+
     private Pool[] Pools => [_repeatable, _others, _shortLived];
 
     private long MinBytes => Math.Min(settings.MinReceiptBytes, settings.MaxReceiptBytes / 2);
@@ -64,6 +66,11 @@ internal class Receipts(CommitSettings settings)
 
     public Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key)
         ?? _oldRepeatable.Find(key)?.ToReceipt(isRepeatable: true) ?? _oldOthers.Find(key)?.ToReceipt(isRepeatable: false);
+
+    /// <summary>Whether it has every id that is younger than <see cref="CommitSettings.OldIdRetention"/>.</summary>
+    /// <remarks>Release 2.0 does not store what it has dropped. But it drops ids early only if they fill the room.</remarks>
+    public virtual bool RemembersAll(TimeSpan wallClock) =>
+        OldCount < settings.MaxOldIds && (ForgottenUpTo is not { } latest || wallClock - latest > settings.OldIdRetention);
 
     /// <summary>Whether a further repeatable request may begin.</summary>
     public bool HasRoom(TimeSpan wallClock)
@@ -78,16 +85,27 @@ internal class Receipts(CommitSettings settings)
         Expire(receipt.At);
     }
 
-    public ParticipantCheckpoint AddTo(ParticipantCheckpoint kept) =>
-        kept with { Receipts = Items.ToArray(), OldIds = _oldRepeatable.Blocks, OldGeneratedIds = _oldOthers.Blocks };
+    public ParticipantCheckpoint AddTo(ParticipantCheckpoint kept) => kept with
+    {
+        Receipts = Items.ToArray(),
+        OldIds = _oldRepeatable.Blocks,
+        OldGeneratedIds = _oldOthers.Blocks,
+        IdsForgottenUpTo = ForgottenUpTo,
+    };
+
+    /// <summary>Drops all results and reasons. The ids stay for as long as they would have.</summary>
+    public void EraseResults() => Restore(AddTo(new ParticipantCheckpoint([], [], [], [])) with
+    {
+        Receipts = [.. Items.Select(r => r is { Result: null, Refusal: null } ? r : OldId.Of(r).ToReceipt(r.IsRepeatable))],
+    });
 
     /// <summary>Replaces all receipts by those of a checkpoint.</summary>
     /// <param name="kept">The checkpoint.</param>
     /// <param name="clockStep">By how much the wall clock was set forward since.</param>
     public void Restore(ParticipantCheckpoint kept, TimeSpan clockStep = default)
     {
-        _oldRepeatable.Restore(kept.OldIds, clockStep);
-        _oldOthers.Restore(kept.OldGeneratedIds, clockStep);
+        _oldRepeatable.Restore(kept.OldIds, kept.IdsForgottenUpTo, clockStep);
+        _oldOthers.Restore(kept.OldGeneratedIds, kept.IdsForgottenUpTo, clockStep);
         _byKey.Clear();
         foreach (var pool in Pools)
         {

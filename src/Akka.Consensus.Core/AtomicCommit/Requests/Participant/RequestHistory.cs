@@ -110,8 +110,11 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
 
         foreach (var (from, query) in _queries.Distinct())
         {
-            var barrier = query.BarrierSeed is null ? 0 : _barriers.TokenOf(query.Key);
-            effects.SendWhenDurable(from, new ReceiptReport(query.Client, query.Number, Receipts.Find(query.Key)) { Barrier = barrier });
+            effects.SendWhenDurable(from, new ReceiptReport(query.Client, query.Number, Receipts.Find(query.Key))
+            {
+                Barrier = query.BarrierSeed is null ? 0 : _barriers.TokenOf(query.Key),
+                RemembersAll = Receipts.RemembersAll(now + WallClockOffset),
+            });
         }
 
         _queries.Clear();

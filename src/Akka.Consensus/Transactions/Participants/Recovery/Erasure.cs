@@ -19,6 +19,7 @@ internal sealed class Erasure(Eventsourced actor, ParticipantRecovery recovery, 
             return Task.FromException(Failure(obstacle));
         var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var lastEvent = 0L;
+        recovery.EraseResults();
         storeLastEvent(() =>
         {
             // If the snapshot is ever lost, this row shows that the history was not simply discarded.

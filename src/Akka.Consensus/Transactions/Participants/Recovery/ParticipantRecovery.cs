@@ -169,6 +169,9 @@ internal sealed class ParticipantRecovery
     /// <summary>The participant is writing a row of its own.</summary>
     public void Stored() => HasTransactions = true;
 
+    /// <inheritdoc cref="ParticipantRole.EraseResults"/>
+    public void EraseResults() => _role.EraseResults();
+
     /// <summary>Adds a finding, which the participant may also have made while running.</summary>
     public RecoveryResult Restrict(RecoveryResult finding)
     {

@@ -16,7 +16,6 @@ internal sealed class RowStatement
     private readonly ExtendedActorSystem _system;
     private readonly EventAdapters _adapters;
     private readonly string? _defaultSerializer;
-    private readonly string _writer = $"{Guid.NewGuid():N}";
     private readonly string _plain;
     private readonly string _tagged;
 
@@ -32,7 +31,7 @@ internal sealed class RowStatement
         _plain = $"""
             INSERT INTO {dialect.NameOf(table)}
               ({Columns("journal", "deleted created writer-uuid persistence-id sequence-number message identifier manifest")})
-            SELECT false, $1, $2, * FROM unnest($3, $4, $5, $6, $7)
+            SELECT false, $1, * FROM unnest($2, $3, $4, $5, $6, $7)
             WHERE (SELECT set_config('client_min_messages', 'warning', true)) IS NOT NULL
             """;
         _tagged = $"""
@@ -47,7 +46,7 @@ internal sealed class RowStatement
     }
 
     /// <summary>Whether the plugin would write the same rows. <c>DataOptions</c> can change its SQL in ways that we cannot see.</summary>
-    /// <remarks>The plugin's writer id is private. A replay filter would take our rows and its own for those of two rival actors.</remarks>
+    /// <remarks>Version 1.5.73 stores a writer id of its own, so a replay filter would take its rows and ours for two rivals'.</remarks>
     public static bool Supports(PluginConnector plugin)
     {
         return plugin.ConnectionString is not null && PluginDialect.Find(plugin.Provider) is PostgresDialect
@@ -75,8 +74,8 @@ internal sealed class RowStatement
     {
         object[] values =
         [
-            DateTime.UtcNow.Ticks, _writer, Each(row => row.Event.PersistenceId), Each(row => row.Event.SequenceNr),
-            Each(row => row.Bytes), Each(row => row.Serializer), Each(row => row.Manifest),
+            DateTime.UtcNow.Ticks, Each(row => row.Event.WriterGuid), Each(row => row.Event.PersistenceId),
+            Each(row => row.Event.SequenceNr), Each(row => row.Bytes), Each(row => row.Serializer), Each(row => row.Manifest),
         ];
         var tags = rows.SelectMany(row => row.Tags, (row, tag) => (row.Event, Name: tag)).ToArray();
         return tags.Length == 0 ? (_plain, values) : (_tagged, [.. values, Array.ConvertAll(tags, tag => tag.Event.PersistenceId),
