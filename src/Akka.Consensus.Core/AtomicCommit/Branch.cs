@@ -48,9 +48,6 @@ internal abstract class Branch(string name, Transaction transaction, Operation o
     /// <summary>An attempt's place in the queue, until it votes.</summary>
     public KeyClaim? Claim { get; set; }
 
-    /// <inheritdoc cref="Prepare.Reserves"/>
-    public PaxosCommit.AcceptorSet Reserves { get; set; }
-
     /// <inheritdoc cref="Prepare.IsBatched"/>
     public bool IsBatched { get; set; }
 

@@ -34,9 +34,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <inheritdoc cref="Run.Request"/>
     public RequestTag? Request { get; set; }
 
-    /// <inheritdoc cref="Prepare.MayStack"/>
-    public bool MayStack { private get; set; }
-
     /// <inheritdoc cref="Run.MaxSilence"/>
     public TimeSpan MaxSilence { private get; set; }
 
@@ -315,7 +312,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[index], Request)
         {
             IsBatched = this is PaxosCommit.BatchingCoordinator,
-            MayStack = MayStack,
             Forgotten = Forgets?.Take(participant) ?? [],
             TraceParent = TraceParent,
         });

@@ -42,9 +42,6 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     /// <summary>Paces the repeats to each participant.</summary>
     public ParticipantBackoff ParticipantBackoff { get; init; } = new(settings);
 
-    /// <summary>Whether all members of the Akka cluster can read stacked votes. Set by the shell.</summary>
-    public Func<bool> MayStack { private get; set; } = static () => false;
-
     /// <summary>The stored state.</summary>
     public CoordinatorState State => state;
 
@@ -279,13 +276,12 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             return;
         }
 
-        var isBatched = run is { Request: not null, Transaction.Protocol: CommitProtocol.PaxosCommit }
-            && _membership.Level >= Versions.Sixth;
+        var isBatched = run is { Request: not null, Transaction.Protocol: CommitProtocol.PaxosCommit };
         var coordinator = Add(isBatched ? NewBatching(run.Transaction, _batches) : NewCoordinator(run.Transaction));
         if (run.Request is not null)
         {
             (coordinator.Request, coordinator.MaxSilence, coordinator.Forgets) = (run.Request, run.MaxSilence, _forgets);
-            (coordinator.TraceParent, coordinator.MayStack) = (run.TraceParent, isBatched && MayStack());
+            coordinator.TraceParent = run.TraceParent;
         }
 
         Await(now, run, coordinator, effects);

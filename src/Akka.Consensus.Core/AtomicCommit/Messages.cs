@@ -123,14 +123,8 @@ internal interface ITransactionMessage : IMessage
 /// <summary>Asks a participant to prepare its operation, so that it can still be undone, and to vote.</summary>
 internal sealed record Prepare(Transaction Transaction, Operation Operation, RequestTag? Request = null) : ITransactionMessage
 {
-    /// <summary>The acceptors that need only a repeated vote. Only a coordinator of release 1.0 names any.</summary>
-    public PaxosCommit.AcceptorSet Reserves { get; init; }
-
     /// <summary>Whether the coordinator takes the vote of Paxos Commit to the acceptors, in a batch.</summary>
     public bool IsBatched { get; init; }
-
-    /// <summary>Whether every process that may recover the participant can read a stacked vote.</summary>
-    public bool MayStack { get; init; }
 
     /// <summary>Stands for a <see cref="Forget"/> of each of these earlier attempts.</summary>
     public IReadOnlyList<TransactionId> Forgotten { get; init; } = [];

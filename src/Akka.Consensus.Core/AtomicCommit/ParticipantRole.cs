@@ -368,7 +368,7 @@ internal class ParticipantRole : IRole
     private Branch BranchFor(Prepare prepare)
     {
         var branch = NewBranch(prepare.Transaction, prepare.Operation);
-        (branch.IsBatched, branch.Reserves, branch.TraceParent) = (prepare.IsBatched, prepare.Reserves, prepare.TraceParent);
+        (branch.IsBatched, branch.TraceParent) = (prepare.IsBatched, prepare.TraceParent);
         return branch;
     }
 
@@ -386,7 +386,7 @@ internal class ParticipantRole : IRole
 
     private static void VoteAgain(RoleAddress from, Prepare prepare, Branch known, Effects effects)
     {
-        (known.Reserves, known.IsBatched) = (default, known.IsBatched || prepare.IsBatched);
+        known.IsBatched |= prepare.IsBatched;
         if (known.Request is not null)
             effects.Send(from, new Preparing(known.Transaction));
         if (known.IsInDoubt)
@@ -427,7 +427,7 @@ internal class ParticipantRole : IRole
         var branch = BranchFor(prepare);
         _table.Add(branch);
         (branch.Since, branch.HeardAt, branch.Request) = (now, now, prepare.Request);
-        branch.MayStack = _isOneJournal && prepare is { MayStack: true, IsBatched: true, Request: not null };
+        branch.MayStack = _isOneJournal && prepare is { IsBatched: true, Request: not null };
         _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
         if (Branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
             VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);

@@ -485,10 +485,6 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             _heldUnder ??= Leader;
         else if (query.MayWait)
             query = query with { MayWait = false };
-
-        // The answer may return through any node of the group.
-        if (query is LockQuery { IsCompact: true } list && Membership.Level < Versions.Sixth)
-            query = list with { IsCompact = false };
         if (hasRoom)
             effects.Send(RoleAddress.Learner(self), new AnswerClient(at, query, questions.Learner.Begin()));
         else

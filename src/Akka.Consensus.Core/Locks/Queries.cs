@@ -13,7 +13,7 @@ internal sealed record LockQuery(ClientId Client, long Id, string? Name, string 
     : Query(Client, Id, IsLinearizable)
 {
     /// <summary>
-    /// Whether the answer may use <see cref="HeldLock.Like"/>, and have as many locks as fit. A client or a relay of 1.0 would misread it.
+    /// Whether the answer may use <see cref="HeldLock.Like"/>, and have as many locks as fit.
     /// </summary>
     public bool IsCompact { get; init; }
 

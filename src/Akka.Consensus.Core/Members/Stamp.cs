@@ -48,7 +48,7 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
     public string? FindRefusal(Stamp sender, RoleAddress from)
     {
-        if (sender.Version < Versions.Oldest)
+        if (sender.Version < Versions.OldestPeer)
             return Versions.PeerTooOld;
         if (sender.GroupHasSeats && !IsSeated)
             return "That node's group keeps its voters in a database, but this node uses a data directory. Configure all nodes alike.";

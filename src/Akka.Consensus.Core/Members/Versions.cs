@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.Members;
 
 /// <summary>
-/// The versions of what nodes store and send. A node reads what all versions have stored, and refuses nodes below <see cref="Oldest"/>.
+/// The versions of what nodes store and send. A node reads what all versions have stored, and refuses nodes of old releases.
 /// It writes the formats of the group's <see cref="Membership.Level"/>, which the leader raises when every member has the new version.
 /// </summary>
 internal static class Versions
@@ -29,18 +29,18 @@ internal static class Versions
     /// <summary>Adds <see cref="Locks.ForceRelease.Target"/>, and moves the tokens of a group with seats to the usual epoch.</summary>
     public const int Seventh = 7;
 
-    /// <summary>The oldest version that a running node may have, and the oldest format in which a leader takes commands.</summary>
+    /// <summary>The oldest format in which a leader takes commands.</summary>
     public const int Oldest = Fourth;
+
+    /// <summary>The oldest version that a running node may have.</summary>
+    public const int OldestPeer = Sixth;
 
     /// <summary>The version of this build.</summary>
     public const int Current = Seventh;
 
     /// <summary>Tells an operator that another node is too old to run beside this one.</summary>
-    public const string PeerTooOld = "That node runs a version before 1.0, which cannot run beside this version. "
-        + "Upgrade all nodes to 1.0 first, or stop all nodes and start them with this version.";
-
-    /// <summary>Whether a version of the product is too old. Some of those have a current format, so their stamps do not show it.</summary>
-    public static bool IsTooOld(string release) => release.StartsWith("0.", StringComparison.Ordinal);
+    public const string PeerTooOld = "That node runs a version before 2.0, which cannot run beside this version. "
+        + "Upgrade all nodes to 2.0 first, or stop all nodes and start them with this version.";
 
     /// <summary>Returns the level, if this build can read what a group writes at it.</summary>
     /// <exception cref="InvariantException">It cannot.</exception>

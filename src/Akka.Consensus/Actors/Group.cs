@@ -67,7 +67,6 @@ internal sealed class Group : UntypedActor
     private RoleIncarnation NewCoordinator(ActiveTransactions active)
     {
         var coordinator = _cores.NewCoordinator();
-        coordinator.MayStack = () => _consensus.Peers.Formats.AllSupport(Versions.Sixth);
         return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, _consensus.Settings.NodeId, active,
             new FaultFinder(_consensus), () => _router.Local(Role.Coordinator))
         {

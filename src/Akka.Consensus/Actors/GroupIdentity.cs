@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Security;
 using Akka.Consensus.Serialization;
@@ -16,10 +15,6 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
-    // A learner reports only to the leader, so a former leader never sees the report that follows the learner's upgrade.
-    private static readonly TimeSpan TooOldFor = TimeSpan.FromSeconds(10);
-
-    private readonly ConcurrentDictionary<NodeId, TimeSpan> _tooOldUntil = new();
     private readonly ConcurrentDictionary<string, bool> _logged = new();
     private volatile Membership _membership = Membership.Unknown;
     private volatile Stamp? _stamp;
@@ -66,7 +61,7 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
 
     /// <summary>Whether a stamped message is refused here, and so needs no other line in the log.</summary>
     public bool Refuses(Packet packet) => packet.Stamp is { } stamp
-        && (IsDrill || _stamp is not { } own || own.FindRefusal(stamp, packet.From) is not null || IsTooOld(packet.From.Node));
+        && (IsDrill || _stamp is not { } own || own.FindRefusal(stamp, packet.From) is not null);
 
     /// <summary>Whether to take the message of another node's role. Logs a refusal once a minute for each node.</summary>
     public bool Accepts(Packet packet, RoleAddress receiver)
@@ -85,31 +80,6 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
         LogRefusal(packet.From, refusal);
         return false;
     }
-
-    /// <summary>
-    /// Whether to take a message that is known to come from its node, judged by the version of the product that the node last reported.
-    /// Voters report it with each reply to a heartbeat, and learners in each report to the leader.
-    /// </summary>
-    public bool AcceptsRelease(Packet packet)
-    {
-        var node = packet.From.Node;
-        var release = packet.Message switch
-        {
-            HeartbeatReply reply => reply.Health?.Release,
-            MemberReport report => report.Release,
-            _ => null,
-        };
-        if (release is not null && Versions.IsTooOld(release))
-            _tooOldUntil[node] = Clock.Now + TooOldFor;
-        else if (release is not null)
-            _tooOldUntil.TryRemove(node, out _);
-        if (!IsTooOld(node))
-            return true;
-        LogRefusal(packet.From, Versions.PeerTooOld);
-        return false;
-    }
-
-    private bool IsTooOld(NodeId node) => _tooOldUntil.TryGetValue(node, out var until) && Clock.Now < until;
 
     private void LogRefusal(RoleAddress from, string refusal)
     {

@@ -167,7 +167,6 @@ internal static class MembershipMapping
             IsReply = hello.IsReply,
             Group = (ulong)hello.Group,
             RestoredAt = hello.RestoredAt,
-            CanStandBy = !hello.IsMember,
             ExtraVoters = hello.ExtraVoters,
             Zone = hello.Zone,
             IsStopping = hello.IsStopping,

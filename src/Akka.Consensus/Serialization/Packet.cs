@@ -29,7 +29,7 @@ internal sealed record Packet(RoleAddress From, IMessage Message) : Event.IDeadL
     /// <summary>The path of the participant to which the receiver passes the message on; null if it is for the receiver.</summary>
     public string? RelayTo { get; init; }
 
-    /// <summary>Whether the sender is a participant in a cluster. Without it, a node of 1.0 sends it each message twice.</summary>
+    /// <summary>Whether the sender is a participant in a cluster. Without it, a node of 2.0 sends it each message twice.</summary>
     public bool HasRelay { get; init; }
 
     /// <summary>The group and version of the sender; null from clients and participants.</summary>

@@ -49,9 +49,8 @@ internal static class TransactionMapping
                 {
                     Prepare = ToProto(part.Transaction, part.Operation),
                     Request = RequestMapping.ToProto(request),
-                    Reserves = part.Reserves.Bits,
                     IsBatched = part.IsBatched,
-                    MayStack = part.MayStack,
+                    MayStack = part.IsBatched, // for participants of release 2.0
                     Forgotten = { part.Forgotten.Select(id => id.Value) },
                     TraceParent = part.TraceParent ?? "",
                 },
@@ -130,9 +129,7 @@ internal static class TransactionMapping
         Body.PrepareAttempt => new Prepare(FromProto(from.PrepareAttempt.Prepare.Transaction),
             FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request))
         {
-            Reserves = new AcceptorSet(from.PrepareAttempt.Reserves),
             IsBatched = from.PrepareAttempt.IsBatched,
-            MayStack = from.PrepareAttempt.MayStack,
             Forgotten = from.PrepareAttempt.Forgotten.Select(id => new TransactionId(id)).ToArray(),
             TraceParent = from.PrepareAttempt.TraceParent is [_, ..] parent ? parent : null,
         },
@@ -312,7 +309,7 @@ internal static class TransactionMapping
     private static Proto.TransactionDecision Write(Decide decide)
     {
         var proto = Write(decide.Transaction, decide.Decision);
-        (proto.AcknowledgesAborts, proto.IsHandOver, proto.IsAnswered) = (true, decide.IsHandOver, decide.IsAnswered);
+        (proto.IsHandOver, proto.IsAnswered) = (decide.IsHandOver, decide.IsAnswered);
         return proto;
     }
 

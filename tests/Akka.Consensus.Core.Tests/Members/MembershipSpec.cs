@@ -49,14 +49,12 @@ public sealed class MembershipSpec
 
     [Theory]
     [InlineData(4, 1, 4, 1, null)]
-    [InlineData(4, 4, 4, 2, null)]
-    [InlineData(4, 4, 5, 4, null)]
-    [InlineData(4, 1, 1, 1, "Upgrade all nodes to 1.0 first")]
-    [InlineData(4, 2, 2, 2, "Upgrade all nodes to 1.0 first")]
-    [InlineData(4, 3, 3, 3, "Upgrade all nodes to 1.0 first")]
-    [InlineData(6, 4, 4, 4, null)]
+    [InlineData(7, 4, 6, 2, null)]
+    [InlineData(7, 1, 1, 1, "Upgrade all nodes to 2.0 first")]
+    [InlineData(7, 4, 4, 4, "Upgrade all nodes to 2.0 first")]
+    [InlineData(7, 5, 5, 5, "Upgrade all nodes to 2.0 first")]
     [InlineData(6, 6, 7, 6, null)]
-    [InlineData(6, 6, 4, 4, "uses format 6, but that node supports only format 4")]
+    [InlineData(7, 7, 6, 6, "uses format 7, but that node supports only format 6")]
     [InlineData(6, 6, 7, 7, "uses format 7")]
     public void Nodes_should_work_together_only_if_both_support_the_format(int version, int level, int other, int its, string? advice)
     {

@@ -46,20 +46,6 @@ public sealed class ReplicaReadsSpec
         Assert.Equal(0, _node.Role.WaitingQuestions);
     }
 
-    [Theory]
-    [InlineData(Versions.Fourth, false)]
-    [InlineData(Versions.Sixth, true)]
-    public void A_list_should_be_compact_only_when_every_node_can_relay_it(int format, bool isCompact)
-    {
-        _node.Receive(RoleAddress.Acceptor(Members[0]),
-            new VotingStatus(IsAdmitted: true) { Membership = Membership.Founded(Members) with { Level = format } });
-
-        var effects = _node.Receive(RoleAddress.Client(LeaderRoleOfThree.Client),
-            new LockQuery(LeaderRoleOfThree.Client, 1, null, "", IsLinearizable: false) { IsCompact = true });
-
-        Assert.Equal(isCompact, Assert.IsType<LockQuery>(AskedOfTheLearner(effects)?.Asked).IsCompact);
-    }
-
     private void Follow()
     {
         var leader = new Ballot(7, Members[1]);

@@ -152,9 +152,8 @@ internal sealed class Bank
     private Node AddNode(NodeId id, TransactionCores cores)
     {
         var node = World.AddNode(id.Value);
-        var membership = Plan.HasBatches ? Membership.Founded(Plan.NodeIds) with { Level = Versions.Sixth } : null;
         Group.Add(node, RoleAddress.Acceptor(id),
-            () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.ExcludesNodesWithAmnesia, membership), hasJournal: false);
+            () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.ExcludesNodesWithAmnesia), hasJournal: false);
         return node;
     }
 
@@ -162,12 +161,7 @@ internal sealed class Bank
     {
         var id = node.Id;
         Group.Add(node, new RoleAddress(Role.CommitAcceptor, id.Value), () => cores.NewAcceptor(id, Plan.Settings));
-        Group.Add(node, new RoleAddress(Role.Coordinator, id.Value), () =>
-        {
-            var coordinators = cores.NewCoordinators(id, Plan, World.Random.Next());
-            coordinators.MayStack = static () => true;
-            return coordinators;
-        });
+        Group.Add(node, new RoleAddress(Role.Coordinator, id.Value), () => cores.NewCoordinators(id, Plan, World.Random.Next()));
     }
 
     private void AddParticipant(int number, TransactionCores cores)

@@ -36,9 +36,6 @@ internal sealed record TransactionsPlan
     /// <summary>Whether an account is locked from the vote until the decision, by one writer or by any number of readers.</summary>
     public bool IsExclusive { get; init; }
 
-    /// <summary>Whether the group has format 6, in which attempts are batched and stacked.</summary>
-    public bool HasBatches { get; init; }
-
     public int Clients { get; init; } = 1;
 
     public CommitSettings Settings { get; init; } = new();

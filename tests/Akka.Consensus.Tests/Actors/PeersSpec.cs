@@ -252,36 +252,6 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Contains(5, new[] { peers.Any(Role.Proposer), peers.Any(Role.Proposer) }.Select(a => a!.Path.Address.Port));
     }
 
-    [Theory]
-    [InlineData("0.4.0", true)]
-    [InlineData("0.9.0.123", true)]
-    [InlineData("1.0.0", false)]
-    [InlineData("1.0.0.123", false)]
-    [InlineData("10.0.0", false)]
-    public void A_node_before_the_first_supported_release_should_be_refused_until_it_is_upgraded(string release, bool isRefused)
-    {
-        Func<string, IMessage>[] reports =
-        [
-            version => new HeartbeatReply(Ballot.Zero, Ballot.Zero, IsContent: true)
-            {
-                Health = new HealthReport(LogIndex.Zero, IsHalted: false, []) { Release = version },
-            },
-            version => new Core.Members.MemberReport(1, LogIndex.Zero, IsMember: true) { Release = version },
-        ];
-        foreach (var report in reports)
-        {
-            var (peers, expected) = (Peers(), isRefused ? Origin.Elsewhere : Origin.ItsVoter);
-            Origin Receive(IMessage message) => peers.Senders.OriginOf(Said(null) with { Message = message }, ActorAt(Elsewhere), Receiver);
-
-            Assert.Equal(expected, Receive(report(release)));
-            Assert.Equal(expected, Receive(new Heartbeat()));
-            Assert.Equal(isRefused, peers.Identity.Refuses(Said(null)));
-
-            Assert.Equal(Origin.ItsVoter, Receive(report("1.0.0")));
-            Assert.Equal(Origin.ItsVoter, Receive(new Heartbeat()));
-        }
-    }
-
     private IActorRef ActorAt(NodeAddress address) =>
         ((ExtendedActorSystem)_system).Provider.ResolveActorRef(new RootActorPath(address) / "system" / "it");
 

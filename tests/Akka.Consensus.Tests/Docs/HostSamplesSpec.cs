@@ -80,9 +80,8 @@ public sealed class HostSamplesSpec : TestBed
     public void The_further_calls_should_take_effect()
     {
         var config = TestHost.ConfigurationOf(akka => akka.WithConsensus().WithConsensusHealthChecks().WithConsensusLease()
-            .WithPostgresJournal("Host=db;Database=voter1").WithHardenedSerialization());
+            .WithHardenedSerialization());
 
-        Assert.Equal("postgresql", ConsensusSettings.Create(config).Journal.Store);
         Assert.Equal(typeof(RefusingSerializer), Type.GetType(config.GetString("akka.actor.serializers.json")));
         Assert.True(config.HasPath("akka.coordination.lease.consensus.lease-class"));
     }

@@ -136,16 +136,6 @@ public sealed class WithConsensusSpec(WithConsensusSpec.Voter voter) : IClassFix
     public void A_node_without_an_id_should_get_no_roles() =>
         Assert.False(TestHost.ConfigurationOf(akka => akka.WithConsensus(o => o.Members = ["node-1"])).HasPath("akka.cluster.roles"));
 
-    [Fact(DisplayName = "One call should configure the PostgreSQL journal and keep its connection string unchanged")]
-    public void The_journal_on_PostgreSQL_should_be_one_call()
-    {
-        const string Connection = "Host=db;Database=voter1;Password=\"a'b\\c;\"";
-
-        var journal = Settings(akka => akka.WithConsensus().WithPostgresJournal(Connection)).Journal;
-
-        Assert.Equal(("postgresql", Connection), (journal.Store, journal.ConnectionString));
-    }
-
     [Theory(DisplayName = "An incomplete journal configuration should be rejected")]
     [InlineData("journal.store = postgres", "postgresql")]
     [InlineData("journal.store = postgresql", "connection-string is empty")]

@@ -96,7 +96,7 @@ public sealed class HeldReadsSpec(TransactionNode node) : IClassFixture<Transact
     private async Task<IActorRef> StartAsync(string? withDecision = null)
     {
         var peers = Consensus.Get(node.System).Peers;
-        await UntilAsync(() => peers.Formats.AllSupport(Versions.Sixth) && peers.Identity.Membership.Level >= Versions.Sixth);
+        await UntilAsync(() => peers.Identity.Membership.Level >= Versions.Sixth);
         return await ClusterSharding.Get(node.System).StartAsync(_id, id => Props.Create(() => new Listener(id, _seen, withDecision)),
             ClusterShardingSettings.Create(node.System), HashCodeMessageExtractor.Create(1, message => message is string ? _id : null));
     }

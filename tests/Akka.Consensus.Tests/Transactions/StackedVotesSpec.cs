@@ -66,7 +66,7 @@ public sealed class StackedVotesSpec(TransactionNode node) : IClassFixture<Trans
     private async Task<IActorRef> OpenAsync()
     {
         var peers = Consensus.Get(node.System).Peers;
-        await UntilAsync(() => peers.Formats.AllSupport(Versions.Sixth) && peers.Identity.Membership.Level >= Versions.Sixth);
+        await UntilAsync(() => peers.Identity.Membership.Level >= Versions.Sixth);
         var bank = Start($"{Guid.NewGuid():n}");
         await bank.Ask<string>(new PayIn("ada", 100), Patience);
         return bank;

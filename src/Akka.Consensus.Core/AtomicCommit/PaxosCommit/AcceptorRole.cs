@@ -314,10 +314,6 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         }
 
         var box = BundleOf(instance.Name);
-        // A participant of release 1.0 does not vote to the coordinator, which has the votes of the others.
-        if (_membership.Level >= Versions.Sixth && vote.Vote == Vote.Yes && vote.Detail?.Participant == position
-            && !box.ContainsKey(from.Name))
-            effects.Send(CoordinatorOf(transaction), new Voted(transaction, Vote.Yes, null, vote.Detail));
         box[from.Name] = vote;
         if (vote.Vote != Vote.No
             && !transaction.Participants.All(p => box.ContainsKey(p)

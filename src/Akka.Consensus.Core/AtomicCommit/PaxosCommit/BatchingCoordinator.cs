@@ -80,15 +80,15 @@ internal class BatchingCoordinator(Transaction transaction, CommitSettings setti
     {
         // The response to an inquiry lets a participant's reads pass. And its votes may have reached any acceptor.
         _hasLetReadsPass |= message is NeedDecision && from.Role == Role.Participant;
-        NeedsAllAcceptors |= message is Voted or Collected && from.Role == Role.CommitAcceptor;
+        NeedsAllAcceptors |= message is Collected;
         if (message is not Voted vote)
         {
             base.ReceiveUndecided(now, from, message, effects);
             return;
         }
 
-        var position = from.Role == Role.CommitAcceptor ? vote.Detail?.Participant ?? -1 : Transaction.Participants.IndexOf(from.Name);
-        if (position < 0 || position >= _votes.Length || IsPlainYes(position))
+        var position = Transaction.Participants.IndexOf(from.Name);
+        if (position < 0 || IsPlainYes(position))
             return;
         if (vote.Vote == Vote.No)
         {

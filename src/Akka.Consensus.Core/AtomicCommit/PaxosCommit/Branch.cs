@@ -35,9 +35,8 @@ internal class Branch(string name, Transaction transaction, Operation operation,
         if (!MayPropose)
             return;
         var proposal = new ProposeVote(Transaction, vote, reason, Detail);
-        foreach (var acceptor in Reserves.Others(Transaction))
+        foreach (var acceptor in default(AcceptorSet).Others(Transaction))
             effects.SendWhenDurable(acceptor, proposal);
-        Reserves = default;
     }
 
     /// <summary>

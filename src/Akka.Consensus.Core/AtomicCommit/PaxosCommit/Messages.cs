@@ -5,7 +5,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 // Paxos Commit: each participant's vote is chosen by its own instance of single-decree Paxos. The participant itself proposes the vote at
 // ballot 0, which needs no phase 1. Any node can finish a transaction with a higher ballot. It proposes an abort for each missing vote.
 //
-//   register  leader --PrepareVotes at ballot 0--> acceptors --SinglePaxos Promise--> leader     0.5 answers, but stores nothing
+//   register  leader --PrepareVotes at ballot 0--> acceptors --SinglePaxos Promise--> leader
 //   phase 1   leader --Prepare--> participants
 //   phase 2a  participant --ProposeVote--> acceptors
 //   phase 2b  acceptor --Collected--> leader                   all votes of the transaction in one message, stored in one row
@@ -17,7 +17,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 //             participant --ProposeVote--> acceptor --Decide, Unknown--> participant
 //   leftovers acceptor that has kept votes for too long --NeedDecision--> the transaction's coordinator, and that of its own node
 //
-// From format 6 on, the leader of an attempt proposes ballot 0 itself, together with that of other attempts.
+// The leader of an attempt proposes ballot 0 itself, together with that of other attempts.
 //
 //   phase 1   leader --Prepare--> participants --Voted--> leader
 //   acceptors leader --StoreBatch--> acceptors --BatchStored--> leader       registrations, yes votes and ends, in one row

@@ -41,7 +41,6 @@ internal sealed class Peers
         Routes = new Routes(system, settings.Group, gates);
         Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
         Frames = new ParticipantFrames(this);
-        Formats = new MemberFormats(() => State.Members);
     }
 
     /// <summary>The name of the group.</summary>
@@ -59,8 +58,6 @@ internal sealed class Peers
     public BorrowedRouters Borrowed { get; } = new();
 
     public ReportedProblems TransactionProblems { get; } = new();
-
-    public MemberFormats Formats { get; }
 
     public DatabaseStatus Database { get; } = new();
 

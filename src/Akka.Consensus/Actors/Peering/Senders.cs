@@ -46,7 +46,7 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
             // A voter forwards it with the client as its sender, so it does not tell where the voter is.
             _ when packet.Message is ClientMessage => false,
             _ => from.Node != settings.NodeId && from.Node != Node && !packet.IsForAnotherNode(Node) && Identity.Accepts(packet, self)
-                && (IsSealedElsewhere(packet, place) || IsVoterAt(from.Node, place, packet.IsSealed)) && Identity.AcceptsRelease(packet),
+                && (IsSealedElsewhere(packet, place) || IsVoterAt(from.Node, place, packet.IsSealed)),
         };
         if (isThere)
             peers.Routes.Gates.Open(place);

@@ -52,11 +52,8 @@ internal sealed class ParticipantWiring
     public bool Authorizes(Packet packet, IActorRef sender)
     {
         var self = new RoleAddress(Role.Participant, StableName is { } stable && packet.To?.Name == stable ? stable : Name);
-        if (packet.Message is ClientMessage or Frame
-            || !SenderCheck.Passes(packet.From, _consensus.Peers.Senders.OriginOf(packet, sender, self), packet.Message))
-            return false;
-        _consensus.Peers.Frames.Observe(packet);
-        return true;
+        return packet.Message is not (ClientMessage or Frame)
+            && SenderCheck.Passes(packet.From, _consensus.Peers.Senders.OriginOf(packet, sender, self), packet.Message);
     }
 
     /// <summary>Sends a message from the participant. If it cannot be sent it is lost, and a retry follows.</summary>

@@ -4,7 +4,6 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Authorization;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Threads;
@@ -21,7 +20,6 @@ internal sealed class ParticipantFrames
     private readonly Peers _peers;
     private readonly Flusher _flusher;
     private volatile Relay? _relay;
-    private volatile bool _isOpen;
 
     public ParticipantFrames(Peers peers) => (_peers, _flusher) = (peers, new Flusher(Flush));
 
@@ -31,18 +29,11 @@ internal sealed class ParticipantFrames
     public void Start(IActorRef relay, Address process) =>
         _relay = new Relay(relay, process, new RoleAddress(Role.Participant, relay.Path.ToStringWithAddress(process)));
 
-    /// <summary>Learns from a coordinator's message whether all nodes can read frames.</summary>
-    public void Observe(Packet packet)
-    {
-        if (packet is { From.Role: Role.Coordinator, Stamp: { } stamp })
-            _isOpen = stamp.Level >= Versions.Sixth;
-    }
-
     /// <returns>False if the message must be sent alone.</returns>
     public bool TryAdd(string participant, RoleAddress to, IMessage message)
     {
         var item = new FrameItem(participant, message);
-        if (!_isOpen || _relay is not { } relay || to.Role != Role.Coordinator || message is not (Voted or Acknowledged)
+        if (_relay is not { } relay || to.Role != Role.Coordinator || message is not (Voted or Acknowledged)
             || _peers.Find(to.Node) is not { } process || process == relay.Process
             || _peers.Borrowed.Find(to.Node) is not null || item.Size > Pieces.MaxBytes)
             return false;

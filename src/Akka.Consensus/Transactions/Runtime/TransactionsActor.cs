@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
@@ -15,7 +14,7 @@ namespace Akka.Consensus.Transactions.Runtime;
 /// <summary>
 /// Answers queries for the active transactions of this process. Forwards each query to the other members of the cluster, and to voters that
 /// have not joined it. Is also the relay to this process's participants: see <see cref="ParticipantRoutes"/>.
-/// Reports this process's problems and its format to the nodes: see <see cref="ReportedProblems"/> and <see cref="MemberFormats"/>.
+/// Reports this process's problems to the nodes: see <see cref="ReportedProblems"/>.
 /// </summary>
 internal sealed class TransactionsActor : UntypedActor, IWithTimers
 {
@@ -40,7 +39,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     private readonly Peers _peers;
     private readonly QueryRateLimit _limit = new();
     private TransactionList? _list;
-    private List<string> _problems = [];
+    private bool _hadProblems;
     private readonly Tunnels _tunnels = new(Context, MaxTunnels, (packet, _) => packet.Message is TransactionList);
 
     public TransactionsActor(ActiveTransactions active, Peers peers, ConsensusSettings settings)
@@ -60,8 +59,6 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
 
         // No code of a participant runs after its constructor has thrown. Only its supervisor's log entry has the cause.
         _system.EventStream.Subscribe(Self, typeof(Event.Error));
-        if (_system.Settings.HasCluster)
-            Cluster.Cluster.Get(_system).Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
     }
 
     protected override void PostStop() => TransactionInstruments.Stopped(_active);
@@ -79,27 +76,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         else if (message is Packet { Message: ListTransactions asked } packet)
             Answer(packet, asked);
         else if (message is Packet { Message: TransactionList list } report && IsFromMember(report))
-            OnReport(list);
-        else if (message is ClusterEvent.IMemberEvent { Member: var member })
-            OnMemberChanged(member);
-    }
-
-    private void OnReport(TransactionList report)
-    {
-        _peers.TransactionProblems.Update(report.Process, report.Problems);
-        _peers.Formats.Update(report);
-    }
-
-    /// <summary>Reports before the next tick. A node drops the reports of a member that it does not know yet, so they repeat.</summary>
-    private void OnMemberChanged(Cluster.Member member)
-    {
-        var isArriving = member.Status is Cluster.MemberStatus.Joining or Cluster.MemberStatus.WeaklyUp or Cluster.MemberStatus.Up;
-        if (member.Status == Cluster.MemberStatus.Removed)
-            _peers.Formats.Forget(member);
-        else if (isArriving && member.Address == _system.Provider.DefaultAddress)
-            Report(_peers.MembersWithNode);
-        else if (isArriving && member.HasRole(_settings.Role))
-            Report([member.Address]);
+            _peers.TransactionProblems.Update(list.Process, list.Problems);
     }
 
     private bool IsFromMember(Packet report) => _peers.Senders.OriginOf(report, Sender, Receiver) == Origin.ItsParticipant;
@@ -112,22 +89,18 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
             [_active.DescribeStuck(_settings.TransactionStuckAfter), .. ParticipantProblems.Of(_system).Degrading.Take(MaxProblems)];
         List<string> problems = [.. found.OfType<string>().Select(p => PlainText.Shorten($"On {self}: {p}", ReportedProblems.MaxLength))];
         var nodes = _system.Settings.HasCluster ? _peers.MembersWithNode : [];
-        if (problems.Count > 0 || _problems.Count > 0)
+        if (problems.Count > 0 || _hadProblems)
             nodes = nodes.Concat(_peers.Places).Append(self);
-        _problems = problems;
-        Report(nodes.Distinct());
-    }
+        _hadProblems = problems.Count > 0;
 
-    private void Report(IEnumerable<Akka.Actor.Address> nodes)
-    {
-        var self = _system.Provider.DefaultAddress;
+        // A voter of release 2.0 stacks votes only if all members report their format.
         var uid = _system.Settings.HasCluster ? Cluster.Cluster.Get(_system).SelfUniqueAddress.Uid : 0;
-        var list = new TransactionList($"{self}", []) { Problems = _problems, MemberUid = uid, Format = Versions.Current };
+        var list = new TransactionList($"{self}", []) { Problems = problems, MemberUid = uid, Format = Versions.Current };
 
         // It is sent as from a participant, which only a member can be.
         var from = new RoleAddress(Role.Participant, Self.Path.ToStringWithAddress(self));
         var report = new Packet(from, list).Local().For(Receiver);
-        foreach (var node in _peers.Participants.RelaysAt(nodes))
+        foreach (var node in _peers.Participants.RelaysAt(nodes.Distinct()))
             node.Tell(report, Self);
     }
 

@@ -235,7 +235,10 @@ internal sealed class Caller(Shop shop, ClientId self, RequestCores cores) : IRo
         {
             Ask(call, first: null, (_, number) => lookup.ToQuestion(self, number, name), lookup.Timeout, reply =>
             {
-                reports[index] = reply as ReceiptReport;
+                var isOfFormerRelease = shop.Plan.HasFormerVoters
+                    || (shop.Plan.HasFormerParticipant && name == shop.Resources[0].Host.Address.Name);
+                if (reply is ReceiptReport report)
+                    reports[index] = isOfFormerRelease ? report with { RemembersAll = false } : report;
                 if (--missing > 0)
                     return;
                 _state.Observe(lookup.Key, reports);

@@ -28,11 +28,11 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
     public Dictionary<string, TransactionCall> CommandHistory { get; } = [];
 
     /// <summary>The core of the next instance.</summary>
-    public IRole NewCore(ParticipantRole role, bool isFormerRelease)
+    public IRole NewCore(ParticipantRole role)
     {
         _entity = cores.NewEntity(role, this);
         Commands = new EntityCommands(Host, _entity, cores.NewCommands(role, _entity, plan.CommandTimeout), CommandHistory);
-        return new Instance(_entity, isFormerRelease);
+        return new Instance(_entity);
     }
 
     public IDisposable Enter(PrepareBranch prepare)
@@ -112,7 +112,7 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
         .FirstOrDefault(older => (older.IsWrite || access.IsWrite) && older.Keys.Any(access.Keys.Contains))?.Branch.Transaction.Id;
 
     /// <summary>Like the actor, the entity reads its journal itself, from the last checkpoint.</summary>
-    internal sealed class Instance(EntityCore<WriteHistory> core, bool isFormerRelease) : IRole
+    internal sealed class Instance(EntityCore<WriteHistory> core) : IRole
     {
         public ParticipantRole Role => core.Role;
 
@@ -126,8 +126,7 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
 
         public void Start(TimeSpan now, Effects effects) => core.Start(now, effects);
 
-        public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => core.Receive(now, from,
-            isFormerRelease && message is Prepare prepare ? prepare with { IsBatched = false, MayStack = false } : message, effects);
+        public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => core.Receive(now, from, message, effects);
 
         public void Tick(TimeSpan now, Effects effects) => core.Tick(now, effects);
     }

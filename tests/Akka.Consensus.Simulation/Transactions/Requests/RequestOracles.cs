@@ -76,7 +76,6 @@ internal sealed class RequestOracles(Bank bank, bool hasMoves) : Observer
             Wound => RequestProbe.Wounded,
             Voted { Reason: VoteChains.Cascade } => RequestProbe.StackedVoteWasAborted,
             Voted { After: not null } => RequestProbe.VoteWasStacked,
-            Voted when from.Address.Role == Role.CommitAcceptor => RequestProbe.VoteOfAFormerReleaseWasPassedOn,
             Core.AtomicCommit.PaxosCommit.NeedPredecessor => RequestProbe.AcceptorAskedForAPredecessor,
             _ => null,
         };

@@ -30,8 +30,11 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
     /// <summary>Whether bursts of calls go to one coordinator, and some of its batches reach only one acceptor.</summary>
     public bool IsHot { get; init; }
 
-    /// <summary>Whether the first participant ignores what format 6 adds to a prepare, as one of release 1.0 does.</summary>
-    public bool HasFormerRelease { get; init; }
+    /// <summary>Whether the first participant is of release 2.0, and so does not report whether it remembers all ids.</summary>
+    public bool HasFormerParticipant { get; init; }
+
+    /// <summary>Whether voters of release 2.0 relay the reports, and drop that part of them.</summary>
+    public bool HasFormerVoters { get; init; }
 
     public bool HasMoves { get; init; }
 
@@ -87,15 +90,16 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
         };
         plan = plan with
         {
-            Commit = plan.Commit with { Settings = settings, HasBatches = random.Percent(80) },
-            HasFormerRelease = random.Percent(15),
+            Commit = plan.Commit with { Settings = settings },
+            HasFormerVoters = !random.Percent(80),
+            HasFormerParticipant = random.Percent(15),
         };
         return !random.Percent(30) ? plan : plan with
         {
             IsHot = true,
             Databases = 0,
             Keys = Math.Min(plan.Keys, 4),
-            Commit = plan.Commit with { Protocol = CommitProtocol.PaxosCommit, Nodes = 3, Failures = 1, HasBatches = true, Clients = 2 },
+            Commit = plan.Commit with { Protocol = CommitProtocol.PaxosCommit, Nodes = 3, Failures = 1, Clients = 2 },
         };
     }
 
@@ -105,8 +109,8 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
         $"{Commit.Protocol}: {Commit.Nodes} nodes, {Commit.Clients} clients, {Commit.Participants} participants with {Keys} keys each; "
             + $"{Databases} are databases{(HasMoves ? ", and the others move" : "")}",
         $"{Repeats} % repeats, {Commit.Reuses} % reused ids, {PlainCommits} % plain commits, {Interference} % of writes interfere",
-        $"{(Commit.HasBatches ? "batches" : "no batches")}, {(IsHot ? "one coordinator" : "any coordinator")}, "
-            + $"{(HasFormerRelease ? "one" : "no")} participant of release 1.0",
+        $"{(IsHot ? "one coordinator" : "any coordinator")}, {(HasFormerVoters ? "all" : "no")} voters and "
+            + $"{(HasFormerParticipant ? "one" : "no")} participant of release 2.0",
         $"{Cancellations} % of the calls replace a cancelled one",
         CommandPause == 0 ? "no commands" : $"a command within each {CommandPause / Ms} ms, which may wait for {CommandTimeout}",
         $"{Commit.Settings.MaxWaitingCalls} may wait; ids stay for {Commit.Settings.IdRetention} "

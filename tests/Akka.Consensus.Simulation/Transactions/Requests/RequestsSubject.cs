@@ -25,7 +25,6 @@ internal enum RequestProbe
     VoteWasStacked,
     StackedVoteWasAborted,
     AcceptorAskedForAPredecessor,
-    VoteOfAFormerReleaseWasPassedOn,
     ReadWaitedForACommit,
 }
 

@@ -26,7 +26,7 @@ internal sealed class Shop
             IRole NewCore()
             {
                 var role = cores.NewParticipant(name, commit.Settings, isEntity);
-                return entity?.NewCore(role, isFormerRelease: plan.HasFormerRelease && index == 0) ?? role;
+                return entity?.NewCore(role) ?? role;
             }
         }
 
