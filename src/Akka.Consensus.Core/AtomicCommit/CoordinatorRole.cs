@@ -6,14 +6,13 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.AtomicCommit;
 
 /// <summary>
-/// The coordinators of one node: one for each transaction that the node begins, or finishes for another node. Assigns serial numbers, and
-/// answers clients.
+/// The coordinators of one node: one for each transaction that the node begins, or finishes for another node.
 /// </summary>
 /// <remarks>
 /// Acts only while the node's log acceptor may vote: without the contents of a lost journal, it would report committed transactions as
 /// aborted.
 /// </remarks>
-internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, CommitSettings settings, CoordinatorState state,
+internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, CommitSettings settings, CoordinatorState state,
     ulong seed) : ITransactionHolder
 {
     /// <summary>The coordinators of some present voter, which the shell chooses.</summary>
@@ -26,24 +25,30 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
 
     private readonly SeededRandom _random = new(seed);
     private readonly SortedDictionary<TransactionId, Coordinator> _active = [];
-    private readonly OutcomeWaiters _waiters = new(settings);
     private readonly ManualResolution _manual = new(self, settings, state);
     private readonly PaxosCommit.VoteBatcher _batches = new(self, settings);
     private readonly DeferredForgets _forgets = new(settings);
     private Membership _membership = Membership.Founded(voters);
+    private long? _handOverConfiguration;
     private bool _isAdmitted;
+    private bool _isLeaving;
 
     /// <summary>The active transactions of this node.</summary>
     public IReadOnlyCollection<Coordinator> Active => _active.Values;
 
     /// <summary>The number of client requests that wait for a decision.</summary>
-    public int Waiting => _waiters.Count;
+    public int Waiting => Clients.Waiting;
 
     /// <summary>Paces the repeats to each participant.</summary>
     public ParticipantBackoff ParticipantBackoff { get; init; } = new(settings);
 
+    /// <summary>Copies this node's decisions to the voters.</summary>
+    public DecisionHandOver HandOver { private get; init; } = new(self, settings, state);
+
     /// <summary>The stored state.</summary>
     public CoordinatorState State => state;
+
+    public bool IsFull => _active.Count >= settings.MaxActive && Load >= settings.MaxActive;
 
     public void Recover(IEvent stored) => state.Recover(stored);
 
@@ -59,7 +64,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     }
 
     public Pace Pace =>
-        _isAdmitted && _active.Count == 0 && _waiters.Count == 0 && _forgets.IsEmpty && _batches.IsIdle ? Pace.Idle : Pace.Busy;
+        _isAdmitted && _active.Count == 0 && Clients.Waiting == 0 && _forgets.IsEmpty && _batches.IsIdle ? Pace.Idle : Pace.Busy;
 
     public void Tick(TimeSpan now, Effects effects)
     {
@@ -69,7 +74,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             return;
         }
 
-        _waiters.Tick(now);
+        Clients.Tick(now);
         _forgets.Send(_isLeaving ? TimeSpan.MaxValue : now, effects);
         LimitAborts(now, effects);
         foreach (var coordinator in _active.Values.ToList())
@@ -97,6 +102,60 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             ParticipantBackoff.Responded(from.Name, effects);
         foreach (var vote in (message as PaxosCommit.Collected)?.Votes ?? [])
             ParticipantBackoff.Responded(vote.Instance.Part, effects);
+    }
+
+    public bool TryLeave(TimeSpan now)
+    {
+        if (!_isAdmitted)
+            return _active.Count == 0;
+        if (_membership.Voters.All(voter => voter == self))
+            return true;
+        if (!_isLeaving)
+            HandOverAll(now);
+        _isLeaving = true;
+        return HandOver.IsComplete(now, _membership) && _forgets.IsEmpty && _batches.IsIdle;
+    }
+
+    /// <summary>The active transaction with this id; null for none.</summary>
+    public Coordinator? Find(TransactionId id) => _active.GetValueOrDefault(id);
+
+    /// <summary>Adds the coordinator of a transaction that begins here.</summary>
+    public Coordinator AddFirstLeader(Run run)
+    {
+        var isBatched = run is { Request: not null, Transaction.Protocol: CommitProtocol.PaxosCommit };
+        var coordinator = Add(isBatched ? NewBatching(run.Transaction, _batches) : NewCoordinator(run.Transaction));
+        if (run.Request is not null)
+        {
+            (coordinator.Request, coordinator.MaxSilence) = (run.Request, run.MaxSilence);
+            (coordinator.Forgets, coordinator.TraceParent) = (_forgets, run.TraceParent);
+        }
+
+        return coordinator;
+    }
+
+    /// <summary>Adds a coordinator that finds out the outcome. For Paxos Commit, any node can determine it.</summary>
+    public Coordinator AddResolver(Transaction transaction) =>
+        Add(transaction.Protocol == CommitProtocol.PaxosCommit ? NewCoordinator(transaction) : NewResolver(transaction));
+
+    /// <summary>Tells the decision to the waiting clients, and removes the transaction if it is over.</summary>
+    public void CompleteIfDecided(TimeSpan now, Coordinator coordinator, Effects effects)
+    {
+        var transaction = coordinator.Transaction;
+        if (coordinator.IsForgotten)
+        {
+            Clients.Answer(coordinator, effects);
+            Remove(transaction.Id);
+            return;
+        }
+
+        if (coordinator.Decision is not { } decision || coordinator.DelaysAnswer(now))
+            return;
+        var outcome = TransactionResult.Of(transaction, decision, coordinator.Reason);
+        if (coordinator is Resolver && transaction.Coordinator == self)
+            state.Close(outcome, effects);
+        Clients.Answer(coordinator, effects);
+        if (coordinator.IsOver && Remove(transaction.Id))
+            state.End(outcome, effects);
     }
 
     /// <summary>
@@ -133,7 +192,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         ExponentialBackoff.After(refusals - 1, FirstBackoff * settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval)
             * _random.NextFraction();
 
-    private bool IsFull => _active.Count >= settings.MaxActive && Load >= settings.MaxActive;
+    private ClientRequests Clients => field ??= new(this, self, settings, state);
 
     private bool IsServing => _membership.IsVoter(self) && !_isLeaving;
 
@@ -146,7 +205,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         switch (message)
         {
             case TakeSerial { IsSound: true } take when IsServing:
-                OnTakeSerial(take, effects);
+                Clients.OnTakeSerial(take, _membership, effects);
                 break;
             case PaxosCommit.BatchDue:
                 if (!_batches.AwaitsMore(now, _active.Values, effects))
@@ -166,12 +225,12 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
                 break;
             case Run { IsSound: true } run when run.Transaction.Coordinator == self && state.MayHaveAssigned(run.Transaction.Serial):
                 if (HasOnlyVoters(run.Transaction))
-                    OnRun(now, run, effects);
+                    Clients.OnRun(now, run, effects);
                 else
-                    OnAsk(now, new Ask(run.Client, run.Number, run.Transaction), effects);
+                    Clients.OnAsk(now, new Ask(run.Client, run.Number, run.Transaction), effects);
                 break;
             case Ask { IsSound: true } ask when MayExist(ask.Transaction):
-                OnAsk(now, ask, effects);
+                Clients.OnAsk(now, ask, effects);
                 break;
             case ResolveTransaction { IsSound: true } request when request.Node == self:
                 OnResolve(now, request, effects);
@@ -208,15 +267,15 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
 
     /// <summary>Whether the transaction's own coordinator is alive, and nobody here needs more than to know that.</summary>
     private bool IsOnlyObserved(TransactionId id, RoleAddress from) =>
-        _active.GetValueOrDefault(id) is { IsObserving: true, Decision: null } observer
+        Find(id) is { IsObserving: true, Decision: null } observer
         && from == new RoleAddress(Role.Coordinator, observer.Transaction.Coordinator.Value)
-        && !_waiters.HasAny(id) && !HandOver.IsRequired(id);
+        && !Clients.AreWaitingFor(id) && !HandOver.IsRequired(id);
 
     /// <summary>The receiver of a message that names only an id, or the instances of a transaction.</summary>
     private Coordinator? AddresseeOf(IMessage message)
     {
         if (message is Waiting waiting)
-            return _active.GetValueOrDefault(waiting.Id);
+            return Find(waiting.Id);
         return PaxosCommit.VoteValue.NameIn(message) is { } name ? Named(name) : null;
     }
 
@@ -249,110 +308,6 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     /// <summary>A transaction does not begin with a node that has left since its number was taken: that node may stop any time.</summary>
     private bool HasOnlyVoters(Transaction transaction) =>
         !_isLeaving && (_membership.Configuration == 0 || transaction.Acceptors.Append(self).All(_membership.IsVoter));
-
-    private void OnTakeSerial(TakeSerial take, Effects effects)
-    {
-        var client = RoleAddress.Client(take.Client);
-        if (IsFull)
-        {
-            effects.Send(client, new Overloaded(Taken: 0));
-            return;
-        }
-
-        var (first, following) = (state.NextSerial(effects), take.IsBlock ? TakeSerial.BlockSize - 1 : 0);
-        for (var i = 0; i < following; i++)
-            state.NextSerial(effects);
-        effects.SendWhenDurable(client, new SerialTaken(take.Number, first, self, _membership.Voters, following));
-    }
-
-    /// <summary>A request that arrives so late that its transaction may have ended and been forgotten does not begin it again.</summary>
-    private void OnRun(TimeSpan now, Run run, Effects effects)
-    {
-        if (AnswerIfKnown(now, run, effects))
-            return;
-        if (state.MayHaveForgotten(run.Transaction))
-        {
-            Resolve(now, run, effects);
-            return;
-        }
-
-        var isBatched = run is { Request: not null, Transaction.Protocol: CommitProtocol.PaxosCommit };
-        var coordinator = Add(isBatched ? NewBatching(run.Transaction, _batches) : NewCoordinator(run.Transaction));
-        if (run.Request is not null)
-        {
-            (coordinator.Request, coordinator.MaxSilence, coordinator.Forgets) = (run.Request, run.MaxSilence, _forgets);
-            coordinator.TraceParent = run.TraceParent;
-        }
-
-        Await(now, run, coordinator, effects);
-        coordinator.Begin(now, run.Operations, run.Timeout, effects);
-        CompleteIfDecided(now, coordinator, effects);
-    }
-
-    private void OnAsk(TimeSpan now, Ask ask, Effects effects)
-    {
-        if (AnswerIfKnown(now, ask, effects))
-            return;
-        var transaction = ask.Transaction;
-        if (transaction.Coordinator == self && transaction.Protocol == CommitProtocol.TwoPhase && !state.MayHaveForgotten(transaction))
-        {
-            const string Reason = "it was not begun, or its coordinator had crashed before it had decided";
-            state.Close(TransactionResult.Of(transaction, Decision.Abort, Reason), effects);
-            effects.SendWhenDurable(RoleAddress.Client(ask.Client), new Outcome(ask.Number, Decision.Abort, Reason));
-            return;
-        }
-
-        Resolve(now, ask, effects);
-    }
-
-    /// <summary>
-    /// Finds out an outcome that is unknown here. The participants know whether they voted yes and what was decided, or they refuse to vote
-    /// from now on. For Paxos Commit any node can determine the outcome itself if the coordinator is silent.
-    /// </summary>
-    private void Resolve(TimeSpan now, TransactionRequest request, Effects effects)
-    {
-        var transaction = request.Transaction;
-        var resolver = transaction.Protocol == CommitProtocol.PaxosCommit ? NewCoordinator(transaction) : NewResolver(transaction);
-        resolver.Backoff = ParticipantBackoff;
-        _active.Add(transaction.Id, resolver);
-        Await(now, request, resolver, effects);
-        resolver.Begin(now, [], transaction.Coordinator == self ? TimeSpan.Zero : settings.ResponseTimeout, effects);
-    }
-
-    /// <summary>
-    /// Answers a client about a transaction that is active here or has ended. Refuses the request if another transaction has the id, or if
-    /// the limit is reached. Returns false if the request was not answered.
-    /// </summary>
-    private bool AnswerIfKnown(TimeSpan now, TransactionRequest request, Effects effects)
-    {
-        var transaction = request.Transaction;
-        var client = RoleAddress.Client(request.Client);
-        if (_active.TryGetValue(transaction.Id, out var known) && known.Transaction.Nonce == transaction.Nonce)
-            Await(now, request, known, effects);
-        else if (state.Find(transaction) is { } ended) // may not be durable yet, so the answer waits for the disk
-            effects.SendWhenDurable(client, new Outcome(request.Number, ended.Decision, ended.Reason));
-        else if (FindConflict(request, known) is { } conflict)
-            effects.SendWhenDurable(client, conflict);
-        else if (IsFull)
-            effects.Send(client, new Overloaded(Taken: 0));
-        else
-            return false;
-        return true;
-    }
-
-    /// <summary>
-    /// The answer if another transaction has the same id here; null if there is none. If another node coordinates the requested
-    /// transaction, the conflict says nothing about its outcome: that node may have carried it out.
-    /// </summary>
-    private IReply? FindConflict(TransactionRequest request, Coordinator? other)
-    {
-        var transaction = request.Transaction;
-        if (transaction.Coordinator != self)
-            return other is null ? null : new Outcome(request.Number, Decision: null, Reason: null);
-        if (state.MayHaveForgotten(transaction))
-            return other is null ? null : new OutcomeForgotten(request.Number);
-        return other is null && state.Find(transaction.Id) is null ? null : new IdInUse(request.Number);
-    }
 
     private void RouteToCoordinator(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
     {
@@ -388,39 +343,192 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         return true;
     }
 
-    private void Await(TimeSpan now, TransactionRequest request, Coordinator coordinator, Effects effects)
+    /// <summary>
+    /// Handles a message about a transaction that is not active here: it has ended, a crash interrupted it, or another node began it.
+    /// </summary>
+    private void OnUnknown(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
     {
-        var client = RoleAddress.Client(request.Client);
-        if (request is Ask ask)
-            coordinator.Abandon(ask.NonParticipants, effects);
-        if (request is Ask && coordinator.Decision is not null)
-            effects.SendWhenDurable(client, coordinator.OutcomeFor(request.Number));
-        else if (_waiters.Add(now, coordinator.Transaction.Id, client, request.Number)
-            && (coordinator.IsCollecting(now) || coordinator.DelaysAnswer(now)))
-            effects.Send(client, new UnderWay(request.Number));
-        CompleteIfDecided(now, coordinator, effects);
-    }
-
-    /// <summary>Tells the decision to the waiting clients, and removes the transaction if it is over.</summary>
-    private void CompleteIfDecided(TimeSpan now, Coordinator coordinator, Effects effects)
-    {
-        var transaction = coordinator.Transaction;
-        if (coordinator.IsForgotten)
+        var transaction = message.Transaction;
+        if (message is Acknowledged { Decision: Decision.Abort })
+            return;
+        if (message is Acknowledged && transaction.Protocol != CommitProtocol.PaxosCommit && transaction.Coordinator != self)
         {
-            foreach (var (client, number) in _waiters.Take(transaction.Id))
-                effects.SendWhenDurable(client, new OutcomeForgotten(number));
-            Remove(transaction.Id);
+            // The participant still remembers the commit, so others may lack it. The coordinator was removed, or belongs to a former
+            // group. If it is only too new to be known here, a copy of its decision does no harm.
+            if (_membership.Find(transaction.Coordinator) is null)
+                TryKeep(now, transaction, Decision.Commit, effects);
             return;
         }
 
-        if (coordinator.Decision is not { } decision || coordinator.DelaysAnswer(now))
+        if (state.Find(transaction) is { } ended)
+            AnswerFromOutcome(from, message, ended, effects);
+        else if (transaction.Protocol == CommitProtocol.PaxosCommit)
+            Adopt(now, from, message, effects);
+        else if (transaction.Coordinator == self && message is Acknowledged)
+            effects.SendWhenDurable(from, new Forget(transaction.Id));
+        else if (transaction.Coordinator == self && message is Voted or NeedDecision)
+            AnswerAsUnknown(now, from, transaction, effects);
+    }
+
+    private void AnswerFromOutcome(RoleAddress from, ITransactionMessage message, TransactionResult ended, Effects effects)
+    {
+        if (from.Role == Role.CommitAcceptor && message is not PaxosCommit.NeedPredecessor)
+            ReleaseVotes(from, message, ended, effects);
+        else if (message is Acknowledged)
+            effects.SendWhenDurable(from, new Forget(ended.Id));
+        else if (message is Voted or NeedDecision or PaxosCommit.NeedPredecessor)
+            effects.SendWhenDurable(from, new Decide(message.Transaction, ended.Decision));
+    }
+
+    /// <summary>See the remarks of <see cref="PaxosCommit.Coordinator"/> for who may have votes forgotten.</summary>
+    private void ReleaseVotes(RoleAddress acceptor, ITransactionMessage message, TransactionResult ended, Effects effects)
+    {
+        var transaction = message.Transaction;
+        if (transaction.Coordinator == self || _membership.HasRemoved(transaction.Coordinator))
+            effects.Send(acceptor, new PaxosCommit.ForgetVotes(transaction, ended.Decision, ended.Reason));
+        else if (message is NeedDecision { IsUrgent: true })
+            effects.Send(acceptor, new HandedOver(transaction, _membership.Configuration));
+    }
+
+    /// <summary>
+    /// A transaction that is unknown here was aborted, unless it may have been forgotten. Three-phase commit presumes nothing, because its
+    /// participants can decide without the coordinator. The abort is stored, because the client's request may still arrive again.
+    /// </summary>
+    private void AnswerAsUnknown(TimeSpan now, RoleAddress from, Transaction transaction, Effects effects)
+    {
+        if (state.MayHaveForgotten(transaction) || (transaction.Protocol == CommitProtocol.ThreePhase && from.Role == Role.Coordinator))
+        {
+            state.StoreForgotten(transaction, effects);
+            effects.SendWhenDurable(from, new Unknown(transaction));
             return;
-        var outcome = TransactionResult.Of(transaction, decision, coordinator.Reason);
-        if (coordinator is Resolver && transaction.Coordinator == self)
-            state.Close(outcome, effects);
-        foreach (var (client, number) in _waiters.Take(transaction.Id))
-            effects.SendWhenDurable(client, coordinator.OutcomeFor(number));
-        if (coordinator.IsOver && Remove(transaction.Id))
-            state.End(outcome, effects);
+        }
+
+        if (transaction.Protocol != CommitProtocol.TwoPhase)
+            return;
+        var decide = new Decide(transaction, Decision.Abort);
+        state.Close(TransactionResult.Of(transaction, decide.Decision, TwoPhase.Coordinator.Crashed), effects);
+        effects.SendWhenDurable(from, decide);
+        if (!_active.TryGetValue(transaction.Id, out var resolver) || resolver.Transaction.Nonce != transaction.Nonce)
+            return;
+        resolver.Receive(now, from, decide, effects);
+        CompleteIfDecided(now, resolver, effects);
+    }
+
+    /// <summary>Takes over a transaction of Paxos Commit, which any node can finish.</summary>
+    private void Adopt(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
+    {
+        var isLeftover = from.Role == Role.CommitAcceptor && message is NeedDecision;
+        if (message is not (NeedDecision or Acknowledged or PaxosCommit.NeedPredecessor)
+            || Load >= (isLeftover ? RoomForLeftovers : settings.MaxActive) || _active.ContainsKey(message.Transaction.Id))
+            return;
+
+        // Unlike a participant, an acceptor has not found the coordinator silent. It may still be waiting for votes.
+        var asksFirst = isLeftover && message.Transaction.Coordinator != self;
+        var coordinator = Add(message.Transaction);
+        coordinator.IsObserving = asksFirst;
+        coordinator.Begin(now, [], asksFirst ? settings.ResponseTimeout : TimeSpan.Zero, effects);
+        coordinator.Receive(now, from, message, effects);
+        CompleteIfDecided(now, coordinator, effects);
+    }
+
+    private void HandOverAll(TimeSpan now)
+    {
+        foreach (var coordinator in _active.Values)
+            HandOver.Require(coordinator, now + settings.HandOverDelay);
+    }
+
+    private void OnGetReadiness(TimeSpan now, RoleAddress from, Effects effects)
+    {
+        if (_handOverConfiguration != _membership.Configuration)
+            HandOverAll(now);
+        _handOverConfiguration = _membership.Configuration;
+        if (HandOver.IsComplete(now, _membership))
+            effects.SendWhenDurable(from, new Ready(_membership.Configuration));
+    }
+
+    /// <summary>This node's acceptor has votes that the voters must no longer depend on.</summary>
+    private void OnUrgentInquiry(TimeSpan now, RoleAddress from, NeedDecision inquiry, Effects effects)
+    {
+        RouteToCoordinator(now, from, inquiry, effects);
+        var transaction = inquiry.Transaction;
+        if (!_active.TryGetValue(transaction.Id, out var coordinator) || !coordinator.Transaction.Equals(transaction))
+            return;
+        HandOver.Require(coordinator, now);
+        if (HandOver.IsHandedOver(transaction.Id, _membership))
+            effects.SendWhenDurable(from, new HandedOver(transaction, _membership.Configuration));
+    }
+
+    private void OnHandOver(TimeSpan now, RoleAddress from, Decide copy, Effects effects)
+    {
+        if (!IsServing || !TryKeep(now, copy.Transaction, copy.Decision, effects))
+            return;
+        HandOver.AddHolder(copy.Transaction, from.Node);
+        effects.SendWhenDurable(from, new HandedOver(copy.Transaction, _membership.Configuration));
+    }
+
+    /// <summary>Stores a decision that was made elsewhere, and delivers it.</summary>
+    /// <returns>False while another transaction has the id.</returns>
+    private bool TryKeep(TimeSpan now, Transaction transaction, Decision decision, Effects effects)
+    {
+        var coordinator = Find(transaction.Id);
+        if (coordinator?.Transaction.Equals(transaction) == false)
+            return false;
+
+        // An operator may have decided in place of a coordinator that has returned after all. The participants have the first decision.
+        if ((coordinator?.Decision ?? state.Find(transaction)?.Decision ?? decision) != decision)
+            return true;
+        if (coordinator?.Decision is null)
+        {
+            Remove(transaction.Id);
+            (coordinator = Add(transaction)).Resume(now, decision, reason: null, transaction.Participants);
+        }
+
+        state.Decide(transaction, decision, coordinator.Reason, coordinator.Awaited, effects);
+        HandOver.Require(coordinator, now + settings.HandOverDelay);
+        return true;
+    }
+
+    private void OnResolve(TimeSpan now, ResolveTransaction request, Effects effects)
+    {
+        var coordinator = Find(request.Id);
+        var (transaction, reply) = _manual.Examine(now, request, coordinator, _membership, effects);
+        if (transaction is not null && reply is TransactionReport { Decision: { } decision } report)
+        {
+            if (request.Action == Resolution.Abandon)
+                coordinator?.Release(report.Participants.Where(p => p.Knowledge == Knowledge.NoResponse).Select(p => p.Name), effects);
+            else if (request.Action != Resolution.Show)
+                TryKeep(now, transaction, decision, effects);
+        }
+
+        effects.SendWhenDurable(RoleAddress.Client(request.Client), reply);
+    }
+
+    private void OnFaults(TimeSpan now, IReadOnlyList<string> participants, Effects effects)
+    {
+        foreach (var participant in participants)
+            ParticipantBackoff.Failed(now, participant);
+        foreach (var coordinator in _active.Values.ToList())
+        {
+            coordinator.Abandon(participants, effects);
+            CompleteIfDecided(now, coordinator, effects);
+        }
+    }
+
+    /// <summary>
+    /// A participant that is away misses any number of aborts. Those beyond the limit are dropped, first for the participant that has the
+    /// most. It has hardly prepared the newest ones, and any other starts it, after which it inquires by itself.
+    /// </summary>
+    private void LimitAborts(TimeSpan now, Effects effects)
+    {
+        if (_active.Count <= settings.MaxAborts)
+            return;
+        var excess = _active.Values.Where(c => c is { Decision: Decision.Abort, IsOver: false } && !c.DelaysAnswer(now))
+            .OrderBy(c => c.BegunAt).GroupBy(c => c.Awaited.First()).SelectMany(aborts => aborts.Index())
+            .OrderBy(abort => abort.Index).Skip(settings.MaxAborts);
+        foreach (var (_, coordinator) in excess.ToList())
+        {
+            coordinator.Release(coordinator.Transaction.Participants, effects);
+            CompleteIfDecided(now, coordinator, effects);
+        }
     }
 }

@@ -15,6 +15,7 @@ internal class ParticipantRole : IRole
     private readonly string _name;
     private readonly CommitSettings _settings;
     private readonly bool _isOneJournal;
+    private readonly ParticipantState _state;
     private readonly BranchTable _table;
     private readonly RequestHistory _history;
     private readonly AttemptScheduler _scheduler;
@@ -23,7 +24,6 @@ internal class ParticipantRole : IRole
     // Null beside an external resource, which knows transactions only by their ids. Its participant must recognize those for longer.
     private readonly Expiry? _expiry;
     private RepeatBudget? _repeats;
-    private long _latestTimestamp;
 
     /// <summary>Creates a participant with an empty state.</summary>
     /// <param name="name">The participant's name, which is also its address.</param>
@@ -34,8 +34,9 @@ internal class ParticipantRole : IRole
     public ParticipantRole(string name, CommitSettings settings, bool isOneJournal)
     {
         (_name, _settings, _isOneJournal) = (name, settings, isOneJournal);
-        _table = new BranchTable(settings.MaxOutcomes);
         _history = new RequestHistory(this, settings);
+        _state = new ParticipantState(this, _history, isOneJournal, NewBranch);
+        _table = _state.Table;
         _scheduler = new AttemptScheduler(this, _history, settings, isOneJournal);
         _forgets = new UnstoredForgets(settings);
         _expiry = isOneJournal ? new Expiry(_table, _history, settings) : null;
@@ -98,43 +99,7 @@ internal class ParticipantRole : IRole
     public bool IsNew(Transaction transaction) => _table.BranchOf(transaction) is null && !MayHaveForgotten(transaction)
         && _table.OutcomeOf(transaction) is null && !_table.HasLeft(transaction);
 
-    public void Recover(IEvent stored)
-    {
-        switch (stored)
-        {
-            case Prepared prepared:
-                foreach (var id in prepared.Forgotten)
-                    _table.Remove(id);
-                var yes = Add(prepared.Transaction, prepared.Operation);
-                (yes.State, yes.IsReadOnly) = (BranchState.Prepared, prepared.IsReadOnly);
-                RestoreRequest(yes, prepared.Request, prepared.Result, prepared.After);
-                break;
-            case PreCommitted preCommitted when Find(preCommitted.Id) is { } branch:
-                branch.State = BranchState.PreCommitted;
-                break;
-            case LeftReadOnly left:
-                _table.Add(left);
-                break;
-            case Refused refused:
-                Apply(refused);
-                break;
-            case BranchDecided decided when Find(decided.Id) is { } branch:
-                Apply(branch, decided);
-                break;
-            case BranchFinished finished when Find(finished.Id) is { } branch:
-                Apply(branch, at: default);
-                break;
-            case BranchForgotten forgotten:
-                _table.Remove(forgotten.Id);
-                break;
-            case ParticipantStarted fence:
-                _history.Apply(fence);
-                break;
-            case ParticipantCheckpoint kept:
-                Recover(kept);
-                break;
-        }
-    }
+    public void Recover(IEvent stored) => _state.Recover(stored);
 
     /// <summary>The state that must survive a crash.</summary>
     public virtual ParticipantCheckpoint CreateCheckpoint() => _history.AddTo(_table.CreateCheckpoint());
@@ -300,7 +265,7 @@ internal class ParticipantRole : IRole
         if (Find(id) is not { State: BranchState.Finishing } branch)
             return;
         Store(new BranchFinished(id), effects);
-        Apply(branch, at: default);
+        _state.Apply(branch, at: default);
         Acknowledge(branch, effects);
     }
 
@@ -310,7 +275,7 @@ internal class ParticipantRole : IRole
     {
         Invariant.Require(branch.State == BranchState.Voting, "a yes vote is binding");
         reason = reason is null ? null : PlainText.Shorten(reason, Transaction.MaxReasonLength);
-        branch.Detail = DetailOf(branch, cause, value) with { Barrier = barrier };
+        branch.Detail = _state.DetailOf(branch, cause, value) with { Barrier = barrier };
         var isFinal = cause == AbortCause.Refused && branch.Request is { IsRepeatable: true };
         var receipt = isFinal ? RequestHistory.ReceiptOf(branch, now + WallClockOffset, reason ?? "") : null;
         Drop(branch);
@@ -428,7 +393,7 @@ internal class ParticipantRole : IRole
         _table.Add(branch);
         (branch.Since, branch.HeardAt, branch.Request) = (now, now, prepare.Request);
         branch.MayStack = _isOneJournal && prepare is { IsBatched: true, Request: not null };
-        _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
+        _state.LatestTimestamp = Math.Max(_state.LatestTimestamp, prepare.Request?.Timestamp ?? 0);
         if (Branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
             VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);
         else if (prepare.Request is not null)
@@ -501,7 +466,7 @@ internal class ParticipantRole : IRole
             {
                 each.Learn(Decision.Abort);
                 StoreDecision(now, each, Decision.Abort, effects);
-                each.Detail = DetailOf(each, AbortCause.Conflict, result: null);
+                each.Detail = _state.DetailOf(each, AbortCause.Conflict, result: null);
                 each.SendVote(Vote.No, VoteChains.Cascade, effects);
             }
         }
@@ -519,7 +484,8 @@ internal class ParticipantRole : IRole
     {
         var decided = new BranchDecided(branch.Transaction.Id, decision, now + WallClockOffset) { IsAnswered = branch.IsAnswered };
         Store(decided, effects);
-        Apply(branch, decided);
+        _state.Apply(branch, decided);
+        _scheduler.Unblock();
         effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision, branch.IsReadOnly, branch.Request));
         branch.Announce(effects);
         if (_isOneJournal)
@@ -602,7 +568,7 @@ internal class ParticipantRole : IRole
         if (branch.Request is { } request)
         {
             Invariant.Require(Receipts.Find(request.Key) is null, "a request has one outcome");
-            branch.Detail = DetailOf(branch, AbortCause.None, result);
+            branch.Detail = _state.DetailOf(branch, AbortCause.None, result);
             _scheduler.Unblock();
         }
 
@@ -629,14 +595,7 @@ internal class ParticipantRole : IRole
             At = now + WallClockOffset,
         };
         Store(refused, effects);
-        Apply(refused);
-    }
-
-    private void Apply(Refused refused)
-    {
-        _table.Add(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason) { At = refused.At });
-        if (refused.Receipt is { } receipt)
-            Receipts.Add(receipt);
+        _state.Apply(refused);
     }
 
     private void Abandon(TimeSpan now, Branch branch, Effects effects)
@@ -652,72 +611,6 @@ internal class ParticipantRole : IRole
         Queue.Remove(branch);
         Attempts.Remove(branch);
         _scheduler.Unblock();
-    }
-
-    private VoteDetail DetailOf(Branch branch, AbortCause cause, Operation? result) =>
-        new(Math.Max(0, branch.Transaction.Participants.IndexOf(branch.Name)), cause, result, _latestTimestamp);
-
-    private void RestoreRequest(Branch branch, RequestTag? request, Operation? result, TransactionId? after)
-    {
-        if (request is null)
-            return;
-        VoteChains.Stack(branch, after is { } below ? Find(below) : null);
-        (branch.Request, branch.Detail) = (request, DetailOf(branch, AbortCause.None, result));
-
-        // In events of release 0.6, the next attempt may be prepared before an aborted one is undone.
-        if (branch.IsInDoubt || (branch.Decision == Decision.Abort && Attempts.Of(request.Key) is null))
-            Attempts.Add(branch);
-    }
-
-    /// <summary>Restores a checkpoint, which replaces everything recovered before.</summary>
-    private void Recover(ParticipantCheckpoint kept)
-    {
-        _table.RestoreOutcomes(kept);
-        _history.Restore(kept);
-        Attempts.Clear();
-        foreach (var each in kept.Branches.Where(b => b is not { State: BranchState.Done, Decision: Decision.Abort })) // never acknowledged
-        {
-            var branch = Add(each.Transaction, each.Operation);
-            if (each.Decision is { } decision)
-                branch.Learn(decision);
-            (branch.State, branch.IsReadOnly) = (each.State, each.IsReadOnly);
-            RestoreRequest(branch, each.Request, each.Result, each.After);
-        }
-    }
-
-    private Branch Add(Transaction transaction, Operation operation)
-    {
-        var branch = NewBranch(transaction, operation);
-        _table.Add(branch);
-        return branch;
-    }
-
-    private void Apply(Branch branch, BranchDecided decided)
-    {
-        branch.Learn(decided.Decision);
-        branch.State = BranchState.Finishing;
-        Chains.Remove(branch);
-        _scheduler.Unblock();
-        if (decided.Decision == Decision.Commit && branch.Request is not null)
-        {
-            Receipts.Add(RequestHistory.ReceiptOf(branch, decided.At, refusal: null));
-            Attempts.Remove(branch);
-        }
-
-        if (_isOneJournal)
-            Apply(branch, decided.At);
-    }
-
-    /// <summary>
-    /// The decision is carried out. After an abort the branch is dropped: anyone who asks can only learn that the transaction was aborted.
-    /// </summary>
-    private void Apply(Branch branch, TimeSpan at)
-    {
-        branch.State = BranchState.Done;
-        Attempts.Remove(branch);
-        _table.Add(TransactionResult.Of(branch.Transaction, branch.Decision!.Value) with { At = at });
-        if (branch.Decision == Decision.Abort)
-            _table.Remove(branch.Transaction.Id);
     }
 
     private static void Acknowledge(Branch branch, Effects effects)
