@@ -5,9 +5,7 @@ using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit;
 
-/// <summary>
-/// The coordinators of one node: one for each transaction that the node begins, or finishes for another node.
-/// </summary>
+/// <summary>The coordinators of one node: one for each transaction that the node begins, or finishes for another node.</summary>
 /// <remarks>
 /// Acts only while the node's log acceptor may vote: without the contents of a lost journal, it would report committed transactions as
 /// aborted.

@@ -1,6 +1,5 @@
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Election;
-using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;

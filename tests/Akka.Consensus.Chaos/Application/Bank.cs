@@ -64,7 +64,6 @@ internal sealed class Bank(ActorSystem system)
 
               # By default, an open circuit breaker would use up the time for a recovery.
               journal.sql.circuit-breaker.reset-timeout = 2s
-              snapshot-store.sql.circuit-breaker.reset-timeout = 2s
             }
             """, HoconAddMode.Prepend)
             .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append)

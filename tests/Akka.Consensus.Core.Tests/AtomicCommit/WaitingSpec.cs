@@ -14,11 +14,11 @@ public sealed class WaitingSpec
 {
     public static TheoryData<CommitProtocol> Protocols => [CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit];
 
-    [Theory]
-    [MemberData(nameof(Protocols))]
-    public void A_full_queue_should_refuse_the_newcomer(CommitProtocol protocol)
+    /// <summary>In Paxos Commit, these few calls would be stacked instead of queued.</summary>
+    [Fact]
+    public void A_full_queue_should_refuse_the_newcomer()
     {
-        var shop = Open(protocol, new CommitSettings { MaxWaitingCalls = 2 });
+        var shop = Open(CommitProtocol.TwoPhase, new CommitSettings { MaxWaitingCalls = 2 });
         shop.Resources[0].Host.Disk.NextWriteTakes = Schedule.Second;
 
         Call[] calls = [Write(shop, "p1"), Write(shop, "p1"), Write(shop, "p1"), Write(shop, "p2", "p1")];
@@ -107,7 +107,9 @@ public sealed class WaitingSpec
             entity.Commands.Submit(new($"command-{i}", new Access("B"), Start: 0));
         }
 
-        Assert.Matches("^(AB+){5,}A?$", string.Concat(entity.Writes.Select(write => write.Key)));
+        // Stacked votes share a turn.
+        var turns = protocol == CommitProtocol.PaxosCommit ? "^(A+B+){5,}A*$" : "^(AB+){5,}A?$";
+        Assert.Matches(turns, string.Concat(entity.Writes.Select(write => write.Key)));
     }
 
     [Fact]

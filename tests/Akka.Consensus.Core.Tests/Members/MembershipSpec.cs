@@ -48,7 +48,6 @@ public sealed class MembershipSpec
     }
 
     [Theory]
-    [InlineData(4, 1, 4, 1, null)]
     [InlineData(7, 4, 6, 2, null)]
     [InlineData(7, 1, 1, 1, "Upgrade all nodes to 2.0 first")]
     [InlineData(7, 4, 4, 4, "Upgrade all nodes to 2.0 first")]

@@ -1,5 +1,4 @@
 using Akka.Consensus.Core.Locks;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Tests.Leader;
 using Xunit;

@@ -8,8 +8,7 @@ namespace Akka.Consensus.Simulation.Registers;
 /// A stub for the acceptor of the node's log. A register's acceptor only asks it whether the node may vote with its journals.
 /// </summary>
 /// <param name="mayVote">Whether the node may vote: false if its journals were lost.</param>
-/// <param name="membership">The group; null if the roles need not know it.</param>
-internal sealed class LogAcceptorStandIn(Func<bool> mayVote, Membership? membership = null) : IRole
+internal sealed class LogAcceptorStandIn(Func<bool> mayVote) : IRole
 {
     public void Recover(IEvent stored) => throw new InvariantException("nothing is stored here");
 
@@ -26,6 +25,6 @@ internal sealed class LogAcceptorStandIn(Func<bool> mayVote, Membership? members
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is GetVotingStatus)
-            effects.Send(from, new VotingStatus(mayVote()) { Membership = membership ?? Membership.Unknown });
+            effects.Send(from, new VotingStatus(mayVote()));
     }
 }

@@ -17,6 +17,10 @@ internal static class SqlPluginDefaults
         // Each recovery needs both plugins. With Akka's times, persistent actors stay away for a minute after an outage has ended.
         ("journal", PluginSections.JournalClass, "circuit-breaker.reset-timeout", "5s"),
         ("snapshot-store", PluginSections.SnapshotsClass, "circuit-breaker.reset-timeout", "5s"),
+
+        // A half-open breaker throws at a second call. That restarts a snapshot store, which then never answers the call. So a recovery
+        // waits for its timeout, and a participant takes no further snapshot. Each call still has its time limit.
+        ("snapshot-store", PluginSections.SnapshotsClass, "circuit-breaker.max-failures", $"{int.MaxValue}"),
     ];
 
     /// <summary>The settings to add as a fallback, so that those in a plugin's own section take precedence.</summary>

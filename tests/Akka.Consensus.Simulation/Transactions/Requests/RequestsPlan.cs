@@ -36,6 +36,9 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
     /// <summary>Whether voters of release 2.0 relay the reports, and drop that part of them.</summary>
     public bool HasFormerVoters { get; init; }
 
+    /// <summary>Whether the last participant is in each request, and so forgets ids long before the others.</summary>
+    public bool HasShop { get; init; }
+
     public bool HasMoves { get; init; }
 
     /// <summary>The longest pause between two commands for one entity; 0 for no commands.</summary>
@@ -94,7 +97,7 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
             HasFormerVoters = !random.Percent(80),
             HasFormerParticipant = random.Percent(15),
         };
-        return !random.Percent(30) ? plan : plan with
+        return !random.Percent(30) ? (random.Percent(15) ? plan.WithShop() : plan) : plan with
         {
             IsHot = true,
             Databases = 0,
@@ -111,13 +114,32 @@ internal sealed record RequestsPlan(TransactionsPlan Commit)
         $"{Repeats} % repeats, {Commit.Reuses} % reused ids, {PlainCommits} % plain commits, {Interference} % of writes interfere",
         $"{(IsHot ? "one coordinator" : "any coordinator")}, {(HasFormerVoters ? "all" : "no")} voters and "
             + $"{(HasFormerParticipant ? "one" : "no")} participant of release 2.0",
-        $"{Cancellations} % of the calls replace a cancelled one",
+        $"{Cancellations} % of the calls replace a cancelled one{(HasShop ? "; one participant is in each request" : "")}",
         CommandPause == 0 ? "no commands" : $"a command within each {CommandPause / Ms} ms, which may wait for {CommandTimeout}",
         $"{Commit.Settings.MaxWaitingCalls} may wait; ids stay for {Commit.Settings.IdRetention} "
             + $"in {Commit.Settings.MaxReceiptBytes} bytes; {Commit.Settings.MaxOutcomes} outcomes are remembered",
         $"then {Commit.Settings.MaxOldIds} ids stay without results, until they are {Commit.Settings.OldIdRetention} old",
         Commit.DescribeExpiry(),
     ];
+
+    private RequestsPlan WithShop() => this with
+    {
+        HasShop = true,
+        HasFormerVoters = false,
+        Repeats = 30,
+        Commit = Commit with
+        {
+            Participants = 4,
+            ThinkMax = 200 * Ms,
+            Settings = Commit.Settings with
+            {
+                IdRetention = TimeSpan.FromSeconds(1),
+                MinReceiptBytes = 0,
+                MaxOldIds = 8,
+                OldIdRetention = TimeSpan.FromDays(1),
+            },
+        },
+    };
 
     private static CommitSettings DrawSettings(Prng random)
     {

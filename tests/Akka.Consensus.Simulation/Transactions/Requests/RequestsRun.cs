@@ -154,8 +154,10 @@ internal sealed class RequestsRun
         var number = (ulong)_shop.NextNumber();
         var key = isRepeatable && _repeatable.Count > 0 && Random.Percent(Commit.Reuses) ? Earlier().Key : number;
         var names = Shuffled(Commit.ParticipantNames).Take((int)Random.Between(1, 4));
+        if (_plan.HasShop)
+            names = names.Take(Random.Percent(20) ? 1 : 0).Union([Commit.ParticipantNames[^1]]);
         var request = new Request(key, number, isRepeatable, [.. names.Select(name => (name, NewAccess()))]);
-        if (isRepeatable)
+        if (isRepeatable && (!_plan.HasShop || request.Parts.Count > 1))
             _repeatable.Add(request);
         return request;
     }
