@@ -43,8 +43,8 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>Null unless the transaction is an attempt.</summary>
     public DeferredForgets? Forgets { private get; set; }
 
-    /// <summary>The node's back-offs. Without them, each repeat is sent immediately.</summary>
-    public ParticipantBackoff? Backoff { private get; set; }
+    /// <summary>The node's back-offs.</summary>
+    public ParticipantBackoff Backoff { private get; set; } = null!;
 
     /// <summary>Whether the coordinator has finished.</summary>
     public virtual bool IsOver => IsForgotten || (Decision is not null && _unacknowledged.Count == 0);
@@ -157,7 +157,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 
         (_sentAt, _repeats) = (now, _repeats + 1);
         foreach (var participant in _unacknowledged)
-            RepeatInTurn(now, participant, effects);
+            Backoff.Repeat(now, this, participant, effects);
     }
 
     /// <summary>Sends a participant its prepare or the decision again.</summary>
@@ -167,12 +167,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         if (!Awaited.Contains(participant))
             return false;
         if (Decision is null)
-        {
             SendPrepare(transaction.Participants.IndexOf(participant), effects);
-            return true;
-        }
-
-        SendDecision([participant], effects);
+        else
+            SendDecision([participant], effects);
         return true;
     }
 
@@ -285,7 +282,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         (var isRepeat, _hasPrepared) = (_hasPrepared, true);
 
         // In Paxos Commit, no vote shows until all are cast. It is useless to ask the others again while one participant is down.
-        if (isRepeat && Backoff?.FindUnresponsive(now, awaited) is { } unresponsive)
+        if (isRepeat && Backoff.FindUnresponsive(now, awaited) is { } unresponsive)
             awaited = [unresponsive];
         for (var i = 0; i < Operations.Count; i++)
         {
@@ -295,7 +292,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
             if (_silentSince.TryGetValue(participant, out var since))
                 _silentSince[participant] = since ?? now;
             if (isRepeat)
-                RepeatInTurn(now, participant, effects);
+                Backoff.Repeat(now, this, participant, effects);
             else
                 SendPrepare(i, effects);
         }
@@ -315,13 +312,5 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
             Forgotten = Forgets?.Take(participant) ?? [],
             TraceParent = TraceParent,
         });
-    }
-
-    private void RepeatInTurn(TimeSpan now, string participant, Effects effects)
-    {
-        if (Backoff is null)
-            Repeat(participant, effects);
-        else
-            Backoff.Repeat(now, this, participant, effects);
     }
 }

@@ -9,22 +9,11 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// The participants are asked only when the coordinator is silent or does not know the outcome. While it is collecting votes, the inquiry
 /// would abort the transaction, because a participant that has not voted refuses.
 /// </remarks>
-internal class Resolver : Coordinator
+internal class Resolver(NodeId self, Transaction transaction, CommitSettings settings) : Coordinator(transaction, settings)
 {
-    private readonly NodeId _self;
-    private readonly TimeSpan _patience;
-    private readonly SortedSet<string> _unheard;
-    private bool _isCoordinatorHeard;
-
-    /// <summary>Creates the resolver of a node.</summary>
-    public Resolver(NodeId self, Transaction transaction, CommitSettings settings)
-        : base(transaction, settings)
-    {
-        _self = self;
-        _patience = settings.ResponseTimeout;
-        _unheard = new SortedSet<string>(transaction.Participants, StringComparer.Ordinal);
-        _isCoordinatorHeard = transaction.Coordinator == self;
-    }
+    private readonly TimeSpan _patience = settings.ResponseTimeout;
+    private readonly SortedSet<string> _unheard = new(transaction.Participants, StringComparer.Ordinal);
+    private bool _isCoordinatorHeard = transaction.Coordinator == self;
 
     protected override IReadOnlyCollection<string> Missing => _unheard;
 
@@ -70,5 +59,5 @@ internal class Resolver : Coordinator
     }
 
     private bool IsCoordinator(RoleAddress from) =>
-        from.Role == Role.Coordinator && from.Node == Transaction.Coordinator && Transaction.Coordinator != _self;
+        from.Role == Role.Coordinator && from.Node == Transaction.Coordinator && Transaction.Coordinator != self;
 }

@@ -23,9 +23,7 @@ internal sealed class ObjectShape
 
     private ObjectShape(Type type)
     {
-        List<Type> parts = [];
-        for (var part = type; part is not null && part != typeof(object); part = part.BaseType)
-            parts.Add(part);
+        var parts = Immutability.Ancestry(type).ToList();
         Fields = [.. parts.SelectMany(part => part.GetFields(Own))];
         var finalized = parts.FindAll(part => part.GetMethod("Finalize", Own, Type.EmptyTypes) is not null);
         var isService = Array.Exists(Services, type.IsAssignableTo) && !parts.Contains(typeof(MarshalByValueComponent));

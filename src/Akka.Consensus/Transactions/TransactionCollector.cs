@@ -8,33 +8,24 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Asks every process of the cluster for its transactions in progress, and collects the answers for a limited time.</summary>
-internal sealed class TransactionCollector : UntypedActor, IWithTimers
+internal sealed class TransactionCollector(TaskCompletionSource<IReadOnlyList<TransactionList>> result, TimeSpan wait, TimeSpan patience)
+    : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMilliseconds(200);
     private static readonly RoleAddress Asking = new(Role.Client, "transactions");
 
     private readonly Dictionary<string, TransactionList> _answers = [];
-    private readonly TaskCompletionSource<IReadOnlyList<TransactionList>> _result;
-    private readonly TimeSpan _wait;
-    private readonly TimeSpan _patience;
     private readonly OutsideTransport? _outside = ClientTransports.Get(Context.System).Transport as OutsideTransport;
-
-    public TransactionCollector(TaskCompletionSource<IReadOnlyList<TransactionList>> result, TimeSpan wait, TimeSpan patience)
-    {
-        _result = result;
-        _wait = wait;
-        _patience = patience;
-    }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(Again.Instance, Again.Instance, TimeSpan.Zero, RepeatInterval);
-        Timers.StartSingleTimer(End.Instance, End.Instance, _patience);
+        Timers.StartPeriodicTimer(new Again(), new Again(), TimeSpan.Zero, RepeatInterval);
+        Timers.StartSingleTimer(new End(), new End(), patience);
     }
 
-    protected override void PostStop() => _result.TrySetResult([.. _answers.Values.OrderBy(a => a.Process, StringComparer.Ordinal)]);
+    protected override void PostStop() => result.TrySetResult([.. _answers.Values.OrderBy(a => a.Process, StringComparer.Ordinal)]);
 
     protected override void OnReceive(object message)
     {
@@ -44,7 +35,7 @@ internal sealed class TransactionCollector : UntypedActor, IWithTimers
                 break;
             case Packet { Message: TransactionList list }:
                 if (_answers.Count == 0)
-                    Timers.StartSingleTimer(End.Instance, End.Instance, _wait);
+                    Timers.StartSingleTimer(new End(), new End(), wait);
 
                 // A repeat may go to another contact, and reach this process as a forwarded query.
                 var asked = list.Asked.Count == 0 && _answers.TryGetValue(list.Process, out var earlier) ? earlier.Asked : list.Asked;
@@ -69,15 +60,9 @@ internal sealed class TransactionCollector : UntypedActor, IWithTimers
             _outside.Send($"/system/{TransactionsActor.Name}", packet, Self);
     }
 
-    private sealed class Again
-    {
-        public static Again Instance { get; } = new();
-    }
+    private sealed record Again;
 
-    private sealed class End
-    {
-        public static End Instance { get; } = new();
-    }
+    private sealed record End;
 }
 
 /// <summary>Lists the transactions in progress in a cluster.</summary>

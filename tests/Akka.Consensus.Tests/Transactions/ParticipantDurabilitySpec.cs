@@ -180,8 +180,7 @@ public sealed class ParticipantDurabilitySpec(PostgresServer server) : TestBed, 
 
         Assert.Equal((null, null, ""), (denied.Problem, failed.Problem, Health));
 
-        DatabaseWatch WatchOf(NpgsqlDataSource source) =>
-            new(System, new ParticipantDatabase(source, "orders", default), new DurabilityCheck(new PostgresDialect(), false));
+        DatabaseWatch WatchOf(NpgsqlDataSource source) => new PostgresWatch(System, source, "orders", default);
     }
 
     private void SetCommit(string database, string value) =>

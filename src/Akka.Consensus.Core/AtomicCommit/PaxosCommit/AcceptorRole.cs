@@ -15,17 +15,16 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// <para>Stacked votes count only if their predecessors commit. Until the acceptor knows that, it takes part in no ballot of their
 /// transaction: to report them could commit it too early, and to deny them could abort it after its commit.</para>
 /// </remarks>
-internal class AcceptorRole : Acceptor, ITransactionHolder
+internal class AcceptorRole(NodeId self, CommitSettings settings, VoteState state) : Acceptor(self, state), ITransactionHolder
 {
     private readonly Dictionary<string, Dictionary<string, ProposeVote>> _bundles = new(StringComparer.Ordinal);
 
     // The latest ballot of each transaction with stacked votes. A chain would take long to finish if each link waited for a repeat.
     private readonly Dictionary<string, (RoleAddress From, IMessage Message)> _deferred = [];
     private readonly Queue<string> _order = new();
-    private readonly NodeId _self;
-    private readonly CommitSettings _settings;
-    private readonly VoteState _votes;
-    private readonly Leftovers _leftovers;
+    private readonly NodeId _self = self;
+    private readonly VoteState _votes = state;
+    private readonly Leftovers _leftovers = new(self, settings, state);
     private Membership _membership = Membership.Unknown;
     private long? _handOverConfiguration;
     private bool _isLeaving;
@@ -34,16 +33,6 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     public AcceptorRole(NodeId self, CommitSettings settings)
         : this(self, settings, new VoteState(settings))
     {
-    }
-
-    /// <summary>Creates the acceptor of a node with the given state.</summary>
-    public AcceptorRole(NodeId self, CommitSettings settings, VoteState votes)
-        : base(self, votes)
-    {
-        _self = self;
-        _settings = settings;
-        _votes = votes;
-        _leftovers = new Leftovers(self, settings, votes);
     }
 
     /// <summary>The stored state.</summary>
@@ -96,8 +85,9 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
             case ProposeVote { Transaction.IsSound: true } vote when IsAdmitted && vote.Transaction.Participants.Contains(from.Name):
                 OnVote(now, from, vote, effects);
                 break;
-            case ForgetVotes { Transaction.IsSound: true } forget when IsAdmitted:
-                OnForget(forget, effects);
+            case ForgetVotes({ IsSound: true } ended, var decision, var reason) when IsAdmitted:
+                _bundles.Remove(VoteValue.NameOf(ended));
+                _votes.End(ended, new VotesEnded(VoteValue.NameOf(ended), ended.SerialNumber, decision, reason), effects);
                 break;
             case NeverBegun { Transaction: var invented } when IsAdmitted
                 && from == new RoleAddress(Role.Coordinator, invented.Coordinator.Value):
@@ -266,12 +256,8 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
 
     private bool Begin(TimeSpan now, Transaction transaction)
     {
-        if (_votes.Find(VoteValue.NameOf(transaction)) is null)
-        {
-            _votes.Begin(transaction);
-            _leftovers.Add(now, transaction);
-        }
-
+        _votes.Begin(transaction);
+        _leftovers.Add(now, transaction);
         return true;
     }
 
@@ -339,14 +325,6 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
     /// <summary>Whether the instance can still take a vote of ballot 0.</summary>
     private bool IsOpen(InstanceId instance) => State.PromisedIn(instance) == Ballot.Zero && State.AcceptedIn(instance) is null;
 
-    private void OnForget(ForgetVotes forget, Effects effects)
-    {
-        var (transaction, decision, reason) = forget;
-        var name = VoteValue.NameOf(transaction);
-        _bundles.Remove(name);
-        _votes.End(transaction, new VotesEnded(name, transaction.SerialNumber, decision, reason), effects);
-    }
-
     private Dictionary<string, ProposeVote> BundleOf(string name)
     {
         if (_bundles.TryGetValue(name, out var known))
@@ -354,7 +332,7 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         var box = new Dictionary<string, ProposeVote>(StringComparer.Ordinal);
         _bundles.Add(name, box);
         _order.Enqueue(name);
-        if (_order.Count > _settings.MaxActive)
+        if (_order.Count > settings.MaxActive)
             _bundles.Remove(_order.Dequeue());
         return box;
     }

@@ -7,33 +7,12 @@ using Akka.Consensus.Transactions.Runtime;
 
 namespace Akka.Consensus.Transactions;
 
-/// <summary>A database in which participants store their votes. Each method blocks, for a limited time.</summary>
-internal interface IVoteDatabase
-{
-    /// <summary>Begins the sentence of a finding.</summary>
-    string Subject { get; }
-
-    /// <summary>Whether a finding degrades health.</summary>
-    bool Degrades { get; }
-
-    /// <summary>Whether its settings can change while it runs.</summary>
-    bool IsServer { get; }
-
-    /// <summary>Whether no participant of this process uses it any more.</summary>
-    bool IsClosed { get; }
-
-    T Use<T>(Func<DbConnection, T> use);
-
-    /// <summary>Whether any participant has stored something there. One that is refused at the first use stores nothing.</summary>
-    bool HasBeenUsed(DbConnection connection);
-}
-
-/// <summary>Applies the <see cref="DurabilityCheck"/> to participants, and remembers its result. Thread-safe.</summary>
+/// <summary>Applies the <see cref="DurabilityCheck"/> to a database of participants, and remembers its result. Thread-safe.</summary>
 /// <remarks>
 /// Any finding refuses the first use, when there is no transaction to finish. Afterwards participants start, and a finding degrades health.
 /// If a crash could lose a commit, they also vote no. The check is repeated only while they vote, or while a finding lasts.
 /// </remarks>
-internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, DurabilityCheck check)
+internal abstract class DatabaseWatch(ActorSystem system, string subject, DurabilityCheck check)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
@@ -53,6 +32,15 @@ internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, 
 
     /// <summary>Why a participant without a history of its own must not start; null if it may.</summary>
     public string? FirstUseRefusal => _verdict is { IsFirstUse: true } verdict ? verdict.Problem : null;
+
+    /// <summary>Whether a finding degrades health.</summary>
+    public bool Degrades { private get; init; } = true;
+
+    /// <summary>Whether the database's settings can change while it runs.</summary>
+    public bool IsServer { private get; init; } = true;
+
+    /// <summary>Whether no participant of this process uses the database any more.</summary>
+    protected virtual bool IsClosed => system.WhenTerminated.IsCompleted;
 
     /// <summary>A test's database often syncs nothing, and the voters of development mode lose their own votes too.</summary>
     public static bool Applies(ActorSystem system) =>
@@ -77,6 +65,12 @@ internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, 
             throw new InvalidOperationException(verdict.Problem);
     }
 
+    /// <summary>Blocks, for a limited time.</summary>
+    protected abstract T Use<T>(Func<DbConnection, T> use);
+
+    /// <summary>Whether any participant has stored something there. One that is refused at the first use stores nothing.</summary>
+    protected abstract bool HasBeenUsed(DbConnection connection);
+
     private static bool IsOutage(Exception failure) => JournalScan.IsOutage(failure) || failure.GetBaseException() is SocketException;
 
     private Task Begin()
@@ -93,8 +87,8 @@ internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, 
     private void Check()
     {
         var known = Problem;
-        var verdict = _verdict = database.IsClosed && _verdict is not null ? new Verdict() : Judge();
-        if (database.Degrades && verdict.Problem is { } problem)
+        var verdict = _verdict = IsClosed && _verdict is not null ? new Verdict() : Judge();
+        if (Degrades && verdict.Problem is { } problem)
             _problems.Report(problem, degrades: true);
         if (known is not null && known != verdict.Problem)
             _problems.Resolve(known);
@@ -102,7 +96,7 @@ internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, 
         // A refused participant casts no vote that would repeat the check.
         if (verdict.Problem is not null)
             _ = Task.Delay(Interval).ContinueWith(_ => Begin(), TaskScheduler.Default);
-        else if (database.IsServer)
+        else if (IsServer)
             Volatile.Write(ref _dueAt, (Clock.Now + Interval).Ticks);
     }
 
@@ -111,14 +105,14 @@ internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, 
         try
         {
             var isUsed = _isUsed;
-            var verdict = database.Use(connection => Inspect(connection, isUsed));
+            var verdict = Use(connection => Inspect(connection, isUsed));
             _isUsed = !verdict.IsFirstUse;
             return verdict;
         }
         catch (Exception failure) when (!IsOutage(failure))
         {
             // Participants also work with drivers and servers that cannot run the check.
-            _problems.Report($"{database.Subject} cannot be checked ({ConnectionMistakes.WordsOf(failure)}). Make sure that it keeps each "
+            _problems.Report($"{subject} cannot be checked ({ConnectionMistakes.WordsOf(failure)}). Make sure that it keeps each "
                 + "commit.", degrades: false);
             return _verdict ?? new Verdict();
         }
@@ -132,7 +126,7 @@ internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, 
     {
         var loss = check.FindLoss(connection);
         return (loss ?? check.FindRisk(connection)) is not { } finding ? new Verdict()
-            : new Verdict($"{database.Subject} {finding}", IsLoss: loss is not null, IsFirstUse: !(isUsed ?? MayHaveBeenUsed(connection)));
+            : new Verdict($"{subject} {finding}", IsLoss: loss is not null, IsFirstUse: !(isUsed ?? MayHaveBeenUsed(connection)));
     }
 
     /// <summary>If the search is denied or takes too long, a refusal would be a guess.</summary>
@@ -140,7 +134,7 @@ internal sealed class DatabaseWatch(ActorSystem system, IVoteDatabase database, 
     {
         try
         {
-            return database.HasBeenUsed(connection);
+            return HasBeenUsed(connection);
         }
         catch (DbException) when (connection.State == System.Data.ConnectionState.Open)
         {

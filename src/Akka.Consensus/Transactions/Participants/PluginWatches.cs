@@ -32,7 +32,7 @@ internal sealed record PluginWatches(DatabaseWatch? Journal, DatabaseWatch? Snap
         return new(Watch(journal, isJournal: true), Watch(isSeparate ? snapshots : null, isJournal: false));
 
         DatabaseWatch? Watch(PluginDatabase? database, bool isJournal) =>
-            database is null ? null : new(system, new Plugin(system, database, isJournal), database.Durability);
+            database is null ? null : new PluginWatch(system, database, isJournal) { Degrades = isJournal, IsServer = database.IsServer };
     }
 
     private static PluginDatabase? DatabaseOf(ActorSystem system, IActorRef plugin, string type)
@@ -54,18 +54,12 @@ internal sealed record PluginWatches(DatabaseWatch? Journal, DatabaseWatch? Snap
     private sealed class Known : ConcurrentDictionary<(string? Journal, string? Snapshots), Lazy<PluginWatches>>, IExtension;
 
     /// <summary>A lost snapshot loses no vote while its events are kept, so a snapshot store is never refused.</summary>
-    private sealed class Plugin(ActorSystem system, PluginDatabase database, bool isJournal) : IVoteDatabase
+    private sealed class PluginWatch(ActorSystem system, PluginDatabase database, bool isJournal) : DatabaseWatch(system,
+        isJournal ? "The database of the participants' journal" : "the database of their snapshots", database.Durability)
     {
-        public string Subject => isJournal ? "The database of the participants' journal" : "the database of their snapshots";
+        protected override T Use<T>(Func<DbConnection, T> use) => database.Use(use);
 
-        public bool Degrades => isJournal;
-
-        public bool IsServer => database.IsServer;
-
-        public bool IsClosed => system.WhenTerminated.IsCompleted;
-
-        public T Use<T>(Func<DbConnection, T> use) => database.Use(use);
-
-        public bool HasBeenUsed(DbConnection connection) => !isJournal || database.HasRowsOf(connection, ConsensusSerializer.Id);
+        protected override bool HasBeenUsed(DbConnection connection) =>
+            !isJournal || database.HasRowsOf(connection, ConsensusSerializer.Id);
     }
 }

@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
-using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
 
@@ -55,7 +54,6 @@ public sealed partial class PostgresParticipant : ParticipantActor
 {
     private const int MaxPreparing = 16;
     private const int MaxEnding = 4;
-    private const int MaxReasonLength = 500;
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(100);
@@ -91,10 +89,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         _prepared = new PreparedTransactions(database, _decisions, persistenceId);
         OwnRecovery.State = _incarnations;
         if (DatabaseWatch.Applies(Context.System))
-        {
-            _durability = new DatabaseWatch(Context.System, new ParticipantDatabase(_decisions, persistenceId, _stopping.Token),
-                new DurabilityCheck(new PostgresDialect { IsPrepared = true }, Wiring.Settings.Journal.AssumeDurable));
-        }
+            _durability = new PostgresWatch(Context.System, _decisions, persistenceId, _stopping.Token);
     }
 
     /// <inheritdoc/>
@@ -176,7 +171,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     protected override void Prepare(TransactionId id, object operation)
     {
         if (!_hasBegun)
-            return; // see GoOn
+            return; // see BeginIfClean
         _durability?.RequireDurable();
         var name = _prepared.NameOf(id);
         if (_undoing.Contains(name) || _preparing.ContainsKey(id))
@@ -195,7 +190,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     /// <inheritdoc/>
     protected override void Finish(TransactionId id, object operation, Decision decision)
     {
-        // GoOn repeats this call only for a transaction with a yes vote. One without has not reached the database, and is finished now.
+        // BeginIfClean repeats this call only after a yes vote. Any other transaction has not reached the database, and is finished now.
         if (!_hasBegun && Role.Find(id) is { State: BranchState.Finishing })
             return;
         if (_preparing.TryGetValue(id, out var abort))
@@ -233,12 +228,12 @@ public sealed partial class PostgresParticipant : ParticipantActor
         base.PostStop();
     }
 
+    private protected override bool FinishesByOperation => false;
+
     /// <summary>
     /// An answer to a probe would admit calls, which would hold the keys of other participants while
     /// this one cannot vote. Other queries need only the journal.
     /// </summary>
-    private protected override bool FinishesByOperation => false;
-
     private protected override bool Ignores(Core.IMessage message) => !_hasBegun && message is ReceiptQuery { IsProbe: true };
 
     /// <summary>It precedes the first incarnation, whose row would show that the database has been used.</summary>
@@ -258,15 +253,9 @@ public sealed partial class PostgresParticipant : ParticipantActor
         if (_hasBegun || _undoing.Count > 0)
             return;
         _hasBegun = true;
-        GoOn();
-    }
 
-    /// <summary>
-    /// Processes the calls that arrived before the database was reached. The role remembers those that still matter, within its limit of
-    /// active transactions. Decisions that are not yet durable follow later.
-    /// </summary>
-    private void GoOn()
-    {
+        // Processes the calls that arrived before the database was reached. The role remembers those that still matter, within its limit of
+        // active transactions. Decisions that are not yet durable follow later.
         var untold = Unfinished.Select(f => f.Transaction.Id).ToHashSet();
         foreach (var branch in Role.Branches.ToList())
         {
@@ -329,7 +318,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         if (preparation.MayBeLeft)
             Undo(name, () => Finished(id));
         if (isAwaited)
-            Reject(id, preparation.Cause, Shorten(preparation.Refusal!), preparation.Value);
+            Reject(id, preparation.Cause, preparation.Refusal, preparation.Value);
         else if (!preparation.MayBeLeft)
             Finished(id);
 
@@ -400,7 +389,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
     private void Sweep(IReadOnlyList<string> found)
     {
         var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing);
-        var unknown = found.Except(known).Where(name => !_prepared.IsOfLaterIncarnation(name)).ToList();
+        var unknown = found.Except(known).Where(name => _prepared.IncarnationOf(name) <= _prepared.Incarnation).ToList();
         SetOrphans([.. unknown.Where(name => !_incarnations.Contains(_prepared.IncarnationOf(name)))]);
         foreach (var name in unknown.Except(_orphans))
         {
@@ -408,7 +397,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
             Undo(name, BeginIfClean);
         }
 
-        Timers.StartSingleTimer(SweepTime.Instance, SweepTime.Instance, SweepInterval);
+        Timers.StartSingleTimer(new SweepTime(), new SweepTime(), SweepInterval);
     }
 
     /// <summary>Retries an action with growing back-off until it succeeds, as long as this actor runs.</summary>
@@ -435,9 +424,6 @@ public sealed partial class PostgresParticipant : ParticipantActor
         }
     }
 
-    private static string Shorten(string reason) =>
-        reason.Length <= MaxReasonLength ? reason : Core.Support.PlainText.Shorten(reason, MaxReasonLength) + "...";
-
     private static SqlOperation WithoutResult(Func<DbTransaction, object, CancellationToken, Task<string?>> execute) =>
         async (transaction, operation, abort) =>
             (await execute(transaction, operation, abort).ConfigureAwait(false) is { } reason ? new(reason) : null, null);
@@ -454,8 +440,5 @@ public sealed partial class PostgresParticipant : ParticipantActor
         }
     }
 
-    private sealed class SweepTime
-    {
-        public static SweepTime Instance { get; } = new();
-    }
+    private sealed record SweepTime;
 }

@@ -75,17 +75,13 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
     /// has only ASCII letters, digits, dots, hyphens and underscores; an id with other characters is hashed. At most 196 bytes; PostgreSQL
     /// allows 199.
     /// </summary>
-    public string NameOf(TransactionId id) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Volatile.Read(ref _incarnation)}:{PartOf(id)}");
+    public string NameOf(TransactionId id) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Incarnation}:{PartOf(id)}");
 
     /// <summary>
     /// Finds the name of the latest attempt at a transaction among the names from <see cref="ListAsync"/>; null if there is none.
     /// </summary>
     public string? FindLatest(IEnumerable<string> names, TransactionId id) =>
         names.Select(Parse).Where(n => n.Part == PartOf(id)).OrderBy(n => n.Incarnation).Select(n => n.Name).LastOrDefault();
-
-    /// <summary>Whether a name from <see cref="ListAsync"/> belongs to an incarnation that has replaced this one.</summary>
-    public bool IsOfLaterIncarnation(string name) => Parse(name).Incarnation > Volatile.Read(ref _incarnation);
 
     /// <summary>This incarnation's number. The first is 1.</summary>
     public long Incarnation => Volatile.Read(ref _incarnation);
@@ -96,72 +92,47 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
     /// <summary>Begins a new incarnation of the participant. From now on, no earlier incarnation can prepare anything.</summary>
     /// <exception cref="DbException">The database cannot be reached, or the table of incarnations cannot be created.</exception>
     /// <exception cref="InvalidOperationException">The connection does not keep its session.</exception>
-    public async Task BeginIncarnationAsync(CancellationToken cancellation)
+    public Task<long> BeginIncarnationAsync(CancellationToken cancellation) => UseAsync(decisions, async connection =>
     {
-        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
+        if (await ScalarAsync(connection, "SELECT to_regclass('akka_consensus_participant')::text",
+            cancellation).ConfigureAwait(false) is not string)
+            await ScalarAsync(connection, LivesTable, cancellation).ConfigureAwait(false);
+        var incarnation = await CountIncarnationAsync(connection, cancellation).ConfigureAwait(false);
+        while (await ScalarAsync(connection, $"SELECT pg_try_advisory_lock({LockKey})", cancellation).ConfigureAwait(false) is not true)
         {
-            if (await ScalarAsync(connection, "SELECT to_regclass('akka_consensus_participant')::text",
-                cancellation).ConfigureAwait(false) is not string)
-                await ScalarAsync(connection, LivesTable, cancellation).ConfigureAwait(false);
-            var incarnation = await CountIncarnationAsync(connection, cancellation).ConfigureAwait(false);
-            while (await ScalarAsync(connection, $"SELECT pg_try_advisory_lock({LockKey})", cancellation).ConfigureAwait(false) is not true)
-            {
-                // Sessions of an earlier incarnation, perhaps on a machine that no longer exists. Their work will get no vote.
-                await ScalarAsync(connection, $"""
-                    SELECT count(pg_terminate_backend(pid)) FROM pg_locks WHERE locktype = 'advisory' AND granted
-                      AND pid <> pg_backend_pid()
-                      AND classid = {(uint)(_lock >> 32)} AND objid = {(uint)_lock} AND objsubid = 1
-                      AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-                    """, cancellation).ConfigureAwait(false);
-                await Task.Delay(LockInterval, cancellation).ConfigureAwait(false);
-            }
-
-            if (await ScalarAsync(connection, $"SELECT pg_advisory_unlock({LockKey})", cancellation).ConfigureAwait(false) is not true)
-                throw new InvalidOperationException(SessionChanged);
-            Volatile.Write(ref _incarnation, incarnation);
+            // Sessions of an earlier incarnation, perhaps on a machine that no longer exists. Their work will get no vote.
+            await ScalarAsync(connection, $"""
+                SELECT count(pg_terminate_backend(pid)) FROM pg_locks WHERE locktype = 'advisory' AND granted
+                  AND pid <> pg_backend_pid()
+                  AND classid = {(uint)(_lock >> 32)} AND objid = {(uint)_lock} AND objsubid = 1
+                  AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+                """, cancellation).ConfigureAwait(false);
+            await Task.Delay(LockInterval, cancellation).ConfigureAwait(false);
         }
-    }
+
+        if (await ScalarAsync(connection, $"SELECT pg_advisory_unlock({LockKey})", cancellation).ConfigureAwait(false) is not true)
+            throw new InvalidOperationException(SessionChanged);
+        Volatile.Write(ref _incarnation, incarnation);
+        return incarnation;
+    }, cancellation);
 
     /// <summary>Returns why the server's configuration prevents prepared transactions; null if it allows them.</summary>
     /// <exception cref="DbException">The database cannot be reached.</exception>
-    public static async Task<string?> FindMisconfigurationAsync(DbDataSource database, CancellationToken cancellation)
-    {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
+    public static Task<string?> FindMisconfigurationAsync(DbDataSource database, CancellationToken cancellation) =>
+        UseAsync(database, async connection =>
         {
             var most = await ScalarAsync(connection, "SELECT current_setting('max_prepared_transactions')", cancellation)
                 .ConfigureAwait(false);
             return most is "0" ? $"the server of database '{connection.Database}' does not prepare transactions: {Advice}" : null;
-        }
-    }
+        }, cancellation);
 
     /// <summary>Runs an operation and prepares its transaction. Does not throw: an error is a refusal.</summary>
     public async Task<Preparation> PrepareAsync(string name, Func<DbTransaction, Task<string?>> operation, CancellationToken cancellation)
     {
-        var attempt = new Attempt(name, operation);
+        var isSent = false;
         try
         {
-            var connection = await shared.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-            await using (connection.ConfigureAwait(false))
-            {
-                await LockAsync(connection, cancellation).ConfigureAwait(false);
-                Preparation preparation;
-                try
-                {
-                    preparation = await PrepareAsync(connection, attempt, cancellation).ConfigureAwait(false);
-                }
-                catch
-                {
-                    await TryUnlockAsync(connection).ConfigureAwait(false);
-                    throw;
-                }
-
-                // If the lock was lost, a new incarnation may have begun meanwhile, without seeing this transaction.
-                return await TryUnlockAsync(connection).ConfigureAwait(false) || preparation.Refusal is not null
-                    ? preparation
-                    : preparation with { Refusal = SessionChanged };
-            }
+            return await UseAsync(shared, LockedAsync, cancellation).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -169,18 +140,50 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
             var ofDatabase = FindDatabaseError(failure);
             var cause = ofDatabase is { SqlState: "40001" or "40P01" or "55P03" } ? AbortCause.Conflict : AbortCause.Failed;
             var reason = ofDatabase is null || ofDatabase == failure ? failure.Message : $"{failure.Message} ({ofDatabase.Message})";
-            return new Preparation(attempt.IsSent ? Explain(failure) : reason, attempt.IsSent, cause);
+            return new Preparation(isSent ? Explain(failure) : reason, isSent, cause);
+        }
+
+        async Task<Preparation> LockedAsync(DbConnection connection)
+        {
+            await LockAsync(connection, cancellation).ConfigureAwait(false);
+            var running = RunAsync(connection);
+            await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var wasLocked = await TryUnlockAsync(connection).ConfigureAwait(false);
+            var preparation = await running.ConfigureAwait(false);
+
+            // If the lock was lost, a new incarnation may have begun meanwhile, without seeing this transaction.
+            return wasLocked || preparation.Refusal is not null ? preparation : preparation with { Refusal = SessionChanged };
+        }
+
+        async Task<Preparation> RunAsync(DbConnection connection)
+        {
+            // Before the transaction begins: the operation may set the isolation level, which must precede any query in the transaction.
+            var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadIncarnation}) = {Incarnation}";
+            if (await ScalarAsync(connection, roleIfLatest, cancellation).ConfigureAwait(false) is not string role)
+            {
+                var hasSuccessor = await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
+                return new Preparation(Superseded, MayBeLeft: false, AbortCause.None) { HasSuccessor = hasSuccessor };
+            }
+
+            var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
+            await using (transaction.ConfigureAwait(false))
+            {
+                if (await operation(transaction).ConfigureAwait(false) is { } refusal)
+                    return new Preparation(refusal, MayBeLeft: false, AbortCause.Refused);
+                cancellation.ThrowIfCancellationRequested();
+                isSent = true;
+                return await TryPrepareAsync(connection, name, role, cancellation).ConfigureAwait(false)
+                    ? new Preparation(Refusal: null, MayBeLeft: true)
+                    : new Preparation("a statement of the operation had failed, or the operation ended its transaction itself",
+                        MayBeLeft: true);
+            }
         }
     }
 
     /// <summary>Whether a later incarnation has begun.</summary>
     /// <exception cref="DbException">The database cannot be reached.</exception>
-    public async Task<bool> HasSuccessorAsync(CancellationToken cancellation)
-    {
-        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
-            return await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
-    }
+    public Task<bool> HasSuccessorAsync(CancellationToken cancellation) =>
+        UseAsync(decisions, connection => HasSuccessorAsync(connection, cancellation), cancellation);
 
     // After a restore of the database, the count can also be lower than this incarnation.
     private async Task<bool> HasSuccessorAsync(DbConnection connection, CancellationToken cancellation) =>
@@ -203,36 +206,6 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
                 """, cancellation).ConfigureAwait(false);
             if (counted is long incarnation)
                 return incarnation;
-        }
-    }
-
-    /// <summary>An attempt to prepare, and whether PREPARE was sent to the server.</summary>
-    private sealed record Attempt(string Name, Func<DbTransaction, Task<string?>> Operation)
-    {
-        public bool IsSent { get; set; }
-    }
-
-    private async Task<Preparation> PrepareAsync(DbConnection connection, Attempt attempt, CancellationToken cancellation)
-    {
-        // Before the transaction begins: the operation may set the isolation level, which must precede any query in the transaction.
-        var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadIncarnation}) = {Volatile.Read(ref _incarnation)}";
-        if (await ScalarAsync(connection, roleIfLatest, cancellation).ConfigureAwait(false) is not string role)
-        {
-            var hasSuccessor = await HasSuccessorAsync(connection, cancellation).ConfigureAwait(false);
-            return new Preparation(Superseded, MayBeLeft: false, AbortCause.None) { HasSuccessor = hasSuccessor };
-        }
-
-        var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
-        await using (transaction.ConfigureAwait(false))
-        {
-            if (await attempt.Operation(transaction).ConfigureAwait(false) is { } refusal)
-                return new Preparation(refusal, MayBeLeft: false, AbortCause.Refused);
-            cancellation.ThrowIfCancellationRequested();
-            attempt.IsSent = true;
-            return await TryPrepareAsync(connection, attempt.Name, role, cancellation).ConfigureAwait(false)
-                ? new Preparation(Refusal: null, MayBeLeft: true)
-                : new Preparation("a statement of the operation had failed, or the operation ended its transaction itself",
-                    MayBeLeft: true);
         }
     }
 
@@ -301,10 +274,8 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
     /// <param name="onCheck">Learns first whether it is not prepared, although no later incarnation can have ended it.</param>
     /// <returns>Whether it was prepared. If not, it had already ended, or was never prepared.</returns>
     /// <exception cref="DbException">The database cannot be reached, or cannot do it now.</exception>
-    public async Task<bool> EndAsync(string name, Decision decision, CancellationToken cancellation, Action<bool>? onCheck = null)
-    {
-        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
+    public Task<bool> EndAsync(string name, Decision decision, CancellationToken cancellation, Action<bool>? onCheck = null) =>
+        UseAsync(decisions, async connection =>
         {
             var find = $"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'";
             onCheck?.Invoke(await ScalarAsync(connection, find, cancellation).ConfigureAwait(false) is null
@@ -319,23 +290,18 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
             {
                 return false;
             }
-        }
-    }
+        }, cancellation);
 
     /// <summary>Returns the names of the participant's prepared transactions.</summary>
     /// <exception cref="DbException">The database cannot be reached.</exception>
-    public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation)
+    public Task<string[]> ListAsync(CancellationToken cancellation) => UseAsync(decisions, async connection =>
     {
-        var connection = await decisions.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
-        {
-            var found = await ScalarAsync(connection,
-                $"SELECT array_agg(gid) FROM pg_prepared_xacts WHERE database = current_database() AND left(gid, {Prefix.Length}) = "
-                    + $"'{Prefix}'",
-                cancellation).ConfigureAwait(false);
-            return found as string[] ?? [];
-        }
-    }
+        var found = await ScalarAsync(connection,
+            $"SELECT array_agg(gid) FROM pg_prepared_xacts WHERE database = current_database() AND left(gid, {Prefix.Length}) = "
+                + $"'{Prefix}'",
+            cancellation).ConfigureAwait(false);
+        return found as string[] ?? [];
+    }, cancellation);
 
     private (string Name, long Incarnation, string Part) Parse(string name)
     {
@@ -359,12 +325,16 @@ internal sealed class PreparedTransactions(DbDataSource shared, DbDataSource dec
 
     public static async Task<object?> ScalarAsync(DbConnection connection, string sql, CancellationToken cancellation)
     {
-        var command = connection.CreateCommand();
-        await using (command.ConfigureAwait(false))
-        {
-            command.CommandText = sql;
-            return await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false);
-        }
+        using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        return await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false);
+    }
+
+    private static async Task<T> UseAsync<T>(DbDataSource source, Func<DbConnection, Task<T>> use, CancellationToken cancellation)
+    {
+        var connection = await source.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        await using (connection.ConfigureAwait(false))
+            return await use(connection).ConfigureAwait(false);
     }
 
     // Not UTF-8, in which two different invalid texts could have the same bytes.
