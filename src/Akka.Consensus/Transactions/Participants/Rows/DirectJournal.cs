@@ -21,11 +21,15 @@ internal sealed class DirectJournal
     private const int MaxBytes = 1 << 20;
 
     private readonly ConcurrentQueue<Request> _waiting = new();
+    private readonly HashSet<string> _writers = [];
     private readonly IActorRef _plugin;
     private readonly RowStatement _statement;
     private readonly RowConnection _connection;
     private readonly Flusher _flusher;
     private volatile bool _isOver;
+
+    // The head of the queue. After a TryPeek, ConcurrentQueue clears no slot, so every row would survive the next garbage collection.
+    private Request? _next;
 
     private DirectJournal(ActorSystem system, IActorRef plugin, RowStatement statement, RowConnection connection)
     {
@@ -68,13 +72,15 @@ internal sealed class DirectJournal
 
     private async ValueTask FlushAsync()
     {
-        var (writes, writers, rows, bytes) = (new List<Request>(), new HashSet<string>(), 0, 0L);
+        var (writes, rows, bytes) = (new List<Request>(), 0, 0L);
+        _writers.Clear();
         var isOpen = !_isOver && _connection.TryOpen();
 
         // A request waits for an earlier write of its persistence id. After a restart, a replay would otherwise miss that write.
-        while (_waiting.TryPeek(out var next) && !writers.Contains(next.From.PersistenceId) && rows < MaxRows && bytes < MaxBytes)
+        while ((_next is not null || _waiting.TryDequeue(out _next)) && !_writers.Contains(_next.From.PersistenceId)
+            && rows < MaxRows && bytes < MaxBytes)
         {
-            _waiting.TryDequeue(out _);
+            (var next, _next) = (_next, null);
             if (next.Message is WriteMessages deferred && !next.From.AwaitsPlugin && !deferred.Messages.Any(part => part is AtomicWrite))
             {
                 RunHandlers(deferred);
@@ -88,13 +94,13 @@ internal sealed class DirectJournal
             }
 
             writes.Add(next);
-            writers.Add(next.From.PersistenceId);
-            (rows, bytes) = (rows + next.Rows.Length, bytes + BytesOf(next.Rows));
+            _writers.Add(next.From.PersistenceId);
+            (rows, bytes) = (rows + next.Rows.Length, bytes + next.Bytes);
         }
 
         if (writes.Count > 0)
             await WriteAsync(writes).ConfigureAwait(false);
-        if (!_waiting.IsEmpty)
+        if (_next is not null || !_waiting.IsEmpty)
             _flusher.Request();
         if (_isOver)
             _connection.Close();
@@ -114,8 +120,6 @@ internal sealed class DirectJournal
 
         writes.ForEach(isStored == true ? Confirm : Forward);
     }
-
-    private static long BytesOf(JournalRow[] rows) => rows.Sum(row => (long)row.Bytes.Length);
 
     private void Confirm(Request request)
     {
@@ -139,7 +143,7 @@ internal sealed class DirectJournal
         ? new WriteMessages(write.Messages, new PluginAnswers(_plugin, request.From, write), write.ActorInstanceId)
         : request.Message, request.Sender);
 
-    private sealed record Request(Front From, object Message, IActorRef Sender, JournalRow[]? Rows);
+    private sealed record Request(Front From, object Message, IActorRef Sender, JournalRow[]? Rows, long Bytes);
 
     private sealed class Journals : ConcurrentDictionary<IActorRef, DirectJournal?>, IExtension;
 
@@ -166,8 +170,9 @@ internal sealed class DirectJournal
         protected override void TellInternal(object message, IActorRef sender)
         {
             var rows = message is WriteMessages write ? journal._statement.RowsOf(write) : null;
-            var fits = rows is { Length: <= MaxRows } && BytesOf(rows) <= MaxBytes;
-            journal._waiting.Enqueue(new Request(this, message, sender, fits ? rows : null));
+            var bytes = rows?.Sum(row => (long)row.Bytes.Length) ?? 0;
+            var fits = rows is { Length: <= MaxRows } && bytes <= MaxBytes;
+            journal._waiting.Enqueue(new Request(this, message, sender, fits ? rows : null, bytes));
             _isLazy = fits && Array.TrueForAll(rows!, row => row.Event.Payload is BranchDecided { IsAnswered: true });
             if (_isLazy)
                 journal._flusher.RequestLazily();

@@ -61,8 +61,7 @@ internal sealed class RowStatement
     {
         try
         {
-            return write.Messages.All(part => part is AtomicWrite) ? Serializers.WithTransport(_system, () =>
-                write.Messages.SelectMany(part => (IEnumerable<IPersistentRepresentation>)part.Payload).Select(RowOf).ToArray()) : null;
+            return Serializers.WithTransport(_system, (Statement: this, write), static each => each.Statement.Serialize(each.write));
         }
         catch (Exception)
         {
@@ -82,6 +81,20 @@ internal sealed class RowStatement
             Array.ConvertAll(tags, tag => tag.Event.SequenceNr), Array.ConvertAll(tags, tag => tag.Name)]);
 
         T[] Each<T>(Converter<JournalRow, T> column) => Array.ConvertAll(rows, column);
+    }
+
+    private JournalRow[]? Serialize(WriteMessages write)
+    {
+        List<JournalRow> rows = [];
+        foreach (var part in write.Messages)
+        {
+            if (part is not AtomicWrite { Payload: IReadOnlyList<IPersistentRepresentation> events })
+                return null;
+            for (var i = 0; i < events.Count; i++)
+                rows.Add(RowOf(events[i]));
+        }
+
+        return [.. rows];
     }
 
     private JournalRow RowOf(IPersistentRepresentation stored)
