@@ -82,6 +82,9 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
     private Transaction(Transaction other) => (Id, Nonce, Protocol, Coordinator, Participants, Acceptors, Serial) =
         (other.Id, other.Nonce, other.Protocol, other.Coordinator, other.Participants, other.Acceptors, other.Serial);
 
+    /// <summary>The serialized form, which only the codec sets and reads; null until it is known.</summary>
+    internal object? Encoded { get; set; }
+
     /// <summary>An upper bound on the serialized size, in bytes.</summary>
     public int Size => _size > 0 ? _size : _size = WireSize.Of(3, Id.Value, Coordinator.Value)
         + Acceptors.Aggregate(0, (size, a) => size + WireSize.Of(a.Value)) + Participants.Aggregate(0, (size, p) => size + WireSize.Of(p));

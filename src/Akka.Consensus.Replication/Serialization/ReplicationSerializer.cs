@@ -45,7 +45,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
 
     public override byte[] ToBinary(object obj) => obj switch
     {
-        MapMessage payload => _key is null ? payload.ToByteArray() : _key.Seal(payload.ToByteArray()),
+        MapMessage payload => _key is null ? payload.ToByteArray() : _key.Seal(payload),
         MapState state => state.Save().ToByteArray(),
         MergedValue merged => merged.Entry.ToByteArray(),
         MergedKey key => Encoding.UTF8.GetBytes(key.Id),
@@ -64,7 +64,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
             return manifest switch
             {
                 MessageManifest when key is null => MapMessage.Parser.ParseFrom(bytes),
-                SealedMessageManifest when key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
+                SealedMessageManifest when key?.Open(bytes, MapMessage.Parser.ParseFrom) is { } opened => opened,
                 MessageManifest or SealedMessageManifest => throw new SerializationException(
                     "A message for a map was not encrypted with this node's akka.consensus.group-key. Give every member the same key."),
                 Event => MapEvent.Parser.ParseFrom(bytes),

@@ -81,7 +81,7 @@ internal sealed class ConsensusSerializer : SerializerWithStringManifest
     public override object FromBinary(byte[] bytes, string manifest) => manifest switch
     {
         PacketManifest => MessageCodec.ReadPacket(bytes),
-        SealedPacketManifest => _key?.Open(bytes) is { } opened ? MessageCodec.ReadWithReceiver(opened) : Unreadable.Packet,
+        SealedPacketManifest => _key?.Open(bytes, MessageCodec.ReadWithReceiver) ?? Unreadable.Packet,
         EventManifest => MessageCodec.ReadEvent(bytes),
         RowManifest => new StoredRow(bytes),
         SnapshotManifest => SnapshotFrom(bytes),
@@ -110,8 +110,7 @@ internal sealed class ConsensusSerializer : SerializerWithStringManifest
     private void WarmUp()
     {
         var packet = CompileCodec();
-        if (_key?.Open(_key.Seal(MessageCodec.WriteWithReceiver(packet))) is { } opened)
-            _ = MessageCodec.ReadWithReceiver(opened);
+        _key?.Open(_key.Seal(MessageCodec.WithReceiver(packet)), MessageCodec.ReadWithReceiver);
     }
 
     // Each payload is parsed on its own, so protobuf's limit of depth does not apply. A stack overflow would end the process.
@@ -139,7 +138,7 @@ internal sealed class ConsensusSerializer : SerializerWithStringManifest
         // Not in the constructor: the address is known only when remoting has started.
         if (_address == 0)
             _address = Packet.FingerprintOf(system.Provider.DefaultAddress);
-        return _key!.Seal(MessageCodec.WriteWithReceiver(packet, _address));
+        return _key!.Seal(MessageCodec.WithReceiver(packet, _address));
     }
 
     private bool IsToBeSealed(Packet packet) => _key is not null && packet.IsToBeSealed;

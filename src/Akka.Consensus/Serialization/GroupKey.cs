@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
@@ -5,6 +6,7 @@ using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Configuration;
+using Google.Protobuf;
 
 namespace Akka.Consensus.Serialization;
 
@@ -63,41 +65,58 @@ internal sealed class GroupKey
     public static string AcceptedTextOf(Config system) => TextOf(system, Secrets.AcceptedKey, AcceptedVariable);
 
     /// <summary>Encrypts a message. Decrypting it proves that the sender has the key.</summary>
-    public byte[] Seal(ReadOnlySpan<byte> message)
+    public byte[] Seal(IMessage message)
     {
-        var payload = new byte[Overhead + message.Length];
+        var payload = new byte[Overhead + message.CalculateSize()];
+        var content = payload.AsSpan(Overhead);
+        message.WriteTo(content);
         _salt.CopyTo(payload, 0);
         BinaryPrimitives.WriteInt64LittleEndian(payload.AsSpan(SaltSize), Interlocked.Increment(ref _count));
         Span<byte> nonce = stackalloc byte[NonceSize];
         payload.AsSpan(SaltSize, CountSize).CopyTo(nonce);
         lock (_own)
-            _own.Encrypt(nonce, message, payload.AsSpan(Overhead), payload.AsSpan(SaltSize + CountSize, TagSize));
+            _own.Encrypt(nonce, content, content, payload.AsSpan(SaltSize + CountSize, TagSize));
         return payload;
     }
 
-    /// <summary>Decrypts a message. Null if it was sealed with another key or has been changed.</summary>
+    /// <summary>Decrypts and parses a message. Null if it was sealed with another key or has been changed.</summary>
     /// <exception cref="SerializationException">The input is too short to be a sealed message.</exception>
-    public byte[]? Open(ReadOnlySpan<byte> payload)
+    public T? Open<T>(ReadOnlySpan<byte> payload, Func<ReadOnlySpan<byte>, T> parse)
+        where T : class
     {
         if (payload.Length < Overhead)
             throw new SerializationException($"The encrypted message has {payload.Length} bytes, but needs at least {Overhead}.");
+        var buffer = ArrayPool<byte>.Shared.Rent(payload.Length - Overhead);
+        var message = buffer.AsSpan(0, payload.Length - Overhead);
+        try
+        {
+            return TryDecrypt(payload, message) ? parse(message) : null;
+        }
+        finally
+        {
+            message.Clear(); // the application shares the pool
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    private bool TryDecrypt(ReadOnlySpan<byte> payload, Span<byte> message)
+    {
         var salt = BinaryPrimitives.ReadUInt128LittleEndian(payload);
-        var message = new byte[payload.Length - Overhead];
         if (_others.TryGetValue(salt, out var known))
-            return TryDecrypt(known, payload, message) ? message : null;
+            return TryDecrypt(known, payload, message);
         foreach (var key in _keys)
         {
             var cipher = CipherOf(key, payload[..SaltSize]);
             if (TryDecrypt(cipher, payload, message))
             {
                 Keep(salt, cipher);
-                return message;
+                return true;
             }
 
             cipher.Dispose();
         }
 
-        return null;
+        return false;
     }
 
     private static string TextOf(Config system, string key, string variable) =>

@@ -30,21 +30,21 @@ internal static class MessageCodec
     /// <exception cref="SerializationException">The bytes are not a message.</exception>
     public static Packet ReadAnswer(ReadOnlySpan<byte> bytes) => PacketOf(Parse(Proto.Packet.Parser, bytes));
 
-    /// <summary>Serializes a message between members of the cluster, including its receiver, before it is sealed.</summary>
+    /// <summary>Maps a message between members of the cluster, including its receiver, before it is sealed.</summary>
     /// <param name="packet">The message.</param>
     /// <param name="address">See <see cref="Packet.SealedAt"/>.</param>
     /// <exception cref="SerializationException">The message is only for use within a node.</exception>
-    public static byte[] WriteWithReceiver(Packet packet, ulong address = 0) => new Proto.SealedPacket
+    public static Proto.SealedPacket WithReceiver(Packet packet, ulong address = 0) => new()
     {
         SealedAt = address,
         ToRole = (int)packet.To!.Value.Role,
         ToName = packet.To.Value.Name,
         Packet = MessageMapping.ToProto(packet),
-    }.ToByteArray();
+    };
 
     /// <summary>Deserializes a received message that was sealed.</summary>
     /// <exception cref="SerializationException">The bytes are not a message, or a field exceeds its limit.</exception>
-    public static Packet ReadWithReceiver(byte[] bytes)
+    public static Packet ReadWithReceiver(ReadOnlySpan<byte> bytes)
     {
         var proto = Read(Proto.SealedPacket.Parser, bytes);
         return MessageMapping.FromProto(proto.Packet).Sealed(new RoleAddress((Role)proto.ToRole, proto.ToName), proto.SealedAt);
@@ -63,7 +63,7 @@ internal static class MessageCodec
     /// <exception cref="SerializationException">
     /// The bytes are not valid protobuf, contain invalid UTF-8, or a field exceeds its limit.
     /// </exception>
-    public static T Read<T>(MessageParser<T> parser, byte[] bytes)
+    public static T Read<T>(MessageParser<T> parser, ReadOnlySpan<byte> bytes)
         where T : class, Google.Protobuf.IMessage<T>, new()
     {
         var message = Parse(parser, bytes);

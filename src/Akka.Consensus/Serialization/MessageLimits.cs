@@ -136,6 +136,7 @@ internal static class FieldLimits
     {
         FieldType.Int64 => (Action<TItem>)(object)(Action<long>)(v => RequireNumber(field, limit, v)),
         FieldType.String => (Action<TItem>)(object)(Action<string>)(v => RequireLength(field, limit, v.Length)),
+        FieldType.Bytes => (Action<TItem>)(object)(Action<ByteString>)(v => RequireLength(field, limit, v.Length)),
         FieldType.Message => (Action<TItem>)Make(nameof(CheckOfMessage), [typeof(TItem)])!,
         _ => throw new NotSupportedException($"{field.FullName} is a list of {field.FieldType}, of which no limit is known: add one"),
     };

@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using static Akka.Consensus.Serialization.TransactionCodec;
 using Body = Akka.Consensus.Serialization.Proto.TransactionEvent.BodyOneofCase;
 
 namespace Akka.Consensus.Serialization;
@@ -11,42 +12,33 @@ internal static class TransactionEventMapping
 {
     public static Proto.TransactionEvent? ToProto(IEvent stored) => stored switch
     {
-        CommitDecided decided => new Proto.TransactionEvent { CommitDecided = Write(decided) },
-        CommitEnded ended =>
-            new Proto.TransactionEvent { CommitEnded = Write(new TransactionResult(ended.Id, ended.Nonce, ended.Serial, Decision.Commit)) },
-        RoundsReserved reserved => new Proto.TransactionEvent { RoundsReserved = reserved.Round },
-        CoordinatorCheckpoint kept => new Proto.TransactionEvent { CoordinatorsKept = Write(kept) },
-        VoteBatch batch => new Proto.TransactionEvent { VoteBatch = ToProto(batch, number: 0) },
-        Prepared { After: not null } stacked => new Proto.TransactionEvent { Stacked = Write(stacked) },
-        Prepared prepared => new Proto.TransactionEvent { Prepared = Write(prepared) },
-        Refused refused => new Proto.TransactionEvent { Refused = Write(refused) },
+        CommitDecided decided => new() { CommitDecided = Write(decided) },
+        CommitEnded ended => new() { CommitEnded = Write(new TransactionResult(ended.Id, ended.Nonce, ended.Serial, Decision.Commit)) },
+        RoundsReserved reserved => new() { RoundsReserved = reserved.Round },
+        CoordinatorCheckpoint kept => new() { CoordinatorsKept = Write(kept) },
+        VoteBatch batch => new() { VoteBatch = ToProto(batch, number: 0) },
+        Prepared { After: not null } stacked => new() { Stacked = Write(stacked) },
+        Prepared prepared => new() { Prepared = Write(prepared) },
+        Refused refused => new() { Refused = Write(refused) },
         BranchDecided decided => new Proto.TransactionEvent
         {
             BranchDecided = new() { Id = decided.Id.Value, Decision = (int)decided.Decision, AtTicks = decided.At.Ticks },
         },
-        BranchFinished finished => new Proto.TransactionEvent { BranchFinished = finished.Id.Value },
-        BranchForgotten forgotten => new Proto.TransactionEvent { BranchForgotten = forgotten.Id.Value },
-        TransactionBegun begun => new Proto.TransactionEvent { Begun = TransactionMapping.ToProto(begun.Transaction) },
-        AbortDecided abort => new Proto.TransactionEvent { AbortDecided = Write(abort) },
-        PreCommitted preCommitted => new Proto.TransactionEvent { PreCommitted = preCommitted.Id.Value },
-        LeftReadOnly left => new Proto.TransactionEvent { LeftReadOnly = Write(left) },
-        VotesEnded ended => new Proto.TransactionEvent { VotesEnded = Write(ended) },
-        VotesAccepted accepted => new Proto.TransactionEvent
-        {
-            VotesAccepted = TransactionMapping.ToProto(accepted.Transaction,
-            accepted.Ballot, accepted.Proposals)
-        },
-        VotesPromised promised => new Proto.TransactionEvent
-        {
-            VotesPromised = TransactionMapping.ToProto(promised.Transaction,
-            promised.Ballot, promised.Instances)
-        },
-        VotesCheckpoint kept => new Proto.TransactionEvent { VotesCheckpoint = Write(kept) },
-        Changed changed => new Proto.TransactionEvent { Changed = TransactionMapping.ToProto(changed.Operation) },
+        BranchFinished finished => new() { BranchFinished = finished.Id.Value },
+        BranchForgotten forgotten => new() { BranchForgotten = forgotten.Id.Value },
+        TransactionBegun begun => new() { Begun = Encode(begun.Transaction) },
+        AbortDecided abort => new() { AbortDecided = Write(abort) },
+        PreCommitted preCommitted => new() { PreCommitted = preCommitted.Id.Value },
+        LeftReadOnly left => new() { LeftReadOnly = Write(left) },
+        VotesEnded ended => new() { VotesEnded = Write(ended) },
+        VotesAccepted vote => new() { VotesAccepted = TransactionMapping.ToProto(vote.Transaction, vote.Ballot, vote.Proposals) },
+        VotesPromised each => new() { VotesPromised = TransactionMapping.ToProto(each.Transaction, each.Ballot, each.Instances) },
+        VotesCheckpoint kept => new() { VotesCheckpoint = Write(kept) },
+        Changed changed => new() { Changed = TransactionMapping.ToProto(changed.Operation) },
         ParticipantCheckpoint kept when kept.Branches.Any(branch => branch.After is not null) =>
             new Proto.TransactionEvent { CheckpointWithStacked = Write(kept) },
-        ParticipantCheckpoint kept => new Proto.TransactionEvent { ParticipantCheckpoint = Write(kept) },
-        ParticipantStarted fence => new Proto.TransactionEvent { ParticipantStarted = RequestMapping.ToProto(fence) },
+        ParticipantCheckpoint kept => new() { ParticipantCheckpoint = Write(kept) },
+        ParticipantStarted fence => new() { ParticipantStarted = RequestMapping.ToProto(fence) },
         _ => null,
     };
 
@@ -57,22 +49,22 @@ internal static class TransactionEventMapping
             new CommitEnded(new TransactionId(stored.CommitEnded.Id), (long)stored.CommitEnded.Nonce, FromProto(stored.CommitEnded.Serial)),
         Body.RoundsReserved => new RoundsReserved(stored.RoundsReserved),
         Body.CoordinatorsKept => FromProto(stored.CoordinatorsKept),
-        Body.Begun => new TransactionBegun(TransactionMapping.FromProto(stored.Begun)),
+        Body.Begun => new TransactionBegun(Decode(stored.Begun)),
         Body.AbortDecided => AbortFrom(stored.AbortDecided),
         Body.PreCommitted => new PreCommitted(new TransactionId(stored.PreCommitted)),
         Body.LeftReadOnly => LeftFrom(stored.LeftReadOnly),
         Body.VotesEnded => FromProto(stored.VotesEnded),
         Body.VotesCheckpoint => new VotesCheckpoint(RegisterMapping.FromProto(stored.VotesCheckpoint.Instances),
-            [.. stored.VotesCheckpoint.Transactions.Select(TransactionMapping.FromProto)],
+            [.. stored.VotesCheckpoint.Transactions.Select(Decode)],
             [.. stored.VotesCheckpoint.Ended.Select(FromProto)], [.. stored.VotesCheckpoint.Forgotten.Select(FromProto)])
         {
             Stacked = [.. stored.VotesCheckpoint.Stacked.Select(FromProto)],
         },
         Body.VoteBatch => BatchFrom(stored.VoteBatch),
-        Body.VotesAccepted => new VotesAccepted(TransactionMapping.FromProto(stored.VotesAccepted.Transaction),
+        Body.VotesAccepted => new VotesAccepted(Decode(stored.VotesAccepted.Transaction),
             CommandMapping.FromProto(CommandMapping.Whole(stored.VotesAccepted.Votes).Ballot),
                 RegisterMapping.Proposals(stored.VotesAccepted.Votes)),
-        Body.VotesPromised => new VotesPromised(TransactionMapping.FromProto(stored.VotesPromised.Transaction),
+        Body.VotesPromised => new VotesPromised(Decode(stored.VotesPromised.Transaction),
             CommandMapping.FromProto(CommandMapping.Whole(stored.VotesPromised.Instances).Ballot),
                 RegisterMapping.FromProto(stored.VotesPromised.Instances.Instances_)),
         Body.Prepared => FromProto(stored.Prepared),
@@ -96,24 +88,24 @@ internal static class TransactionEventMapping
     public static Proto.VoteBatch ToProto(VoteBatch batch, long number) => new()
     {
         Number = number,
-        Begun = { batch.Begun.Select(TransactionMapping.ToProto) },
+        Begun = { batch.Begun.Select(Encode) },
         Prepared = { batch.Prepared.Select(Write) },
         Ended = { batch.Ended.Select(Write) },
     };
 
-    public static VoteBatch BatchFrom(Proto.VoteBatch proto) => new([.. proto.Begun.Select(TransactionMapping.FromProto)],
+    public static VoteBatch BatchFrom(Proto.VoteBatch proto) => new([.. proto.Begun.Select(Decode)],
         [.. proto.Prepared.Select(FromProto)], [.. proto.Ended.Select(FromProto)]);
 
     private static Proto.YesVotes Write(YesVotes votes) => new()
     {
-        Transaction = TransactionMapping.ToProto(votes.Transaction),
+        Transaction = Encode(votes.Transaction),
         After = { votes.After.Select(each => new Proto.Predecessor { Participant = each.Participant, Name = each.Name }) },
     };
 
     private static YesVotes FromProto(Proto.YesVotes proto) =>
-        new(TransactionMapping.FromProto(proto.Transaction), [.. proto.After.Select(each => new Predecessor(each.Participant, each.Name))]);
+        new(Decode(proto.Transaction), [.. proto.After.Select(each => new Predecessor(each.Participant, each.Name))]);
 
-    private static Prepared FromProto(Proto.PreparedBranch proto) => new(TransactionMapping.FromProto(proto.Transaction),
+    private static Prepared FromProto(Proto.PreparedBranch proto) => new(Decode(proto.Transaction),
         TransactionMapping.FromProto(proto.Operation), proto.IsReadOnly, RequestMapping.FromProto(proto.Request),
         RequestMapping.FromProto(proto.Result))
     {
@@ -126,7 +118,7 @@ internal static class TransactionEventMapping
 
     private static Proto.PreparedBranch Write(Prepared prepared) => new()
     {
-        Transaction = TransactionMapping.ToProto(prepared.Transaction),
+        Transaction = Encode(prepared.Transaction),
         Operation = TransactionMapping.ToProto(prepared.Operation),
         IsReadOnly = prepared.IsReadOnly,
         Request = RequestMapping.ToProto(prepared.Request),
@@ -145,38 +137,38 @@ internal static class TransactionEventMapping
 
     private static Proto.DecidedCommit Write(CommitDecided decided)
     {
-        var proto = new Proto.DecidedCommit { Transaction = TransactionMapping.ToProto(decided.Transaction) };
+        var proto = new Proto.DecidedCommit { Transaction = Encode(decided.Transaction) };
         proto.Unacknowledged.AddRange(decided.Unacknowledged);
         return proto;
     }
 
     private static CommitDecided FromProto(Proto.DecidedCommit proto) =>
-        new(TransactionMapping.FromProto(proto.Transaction), [.. proto.Unacknowledged]);
+        new(Decode(proto.Transaction), [.. proto.Unacknowledged]);
 
     private static Proto.EndedTransaction Write(AbortDecided abort)
     {
         var proto = Write(new TransactionResult(abort.Id, abort.Nonce, abort.Serial, Decision.Abort, abort.Reason));
-        proto.Undelivered = abort.Undelivered is { } transaction ? TransactionMapping.ToProto(transaction) : null;
+        proto.Undelivered = abort.Undelivered is { } transaction ? Encode(transaction) : Google.Protobuf.ByteString.Empty;
         return proto;
     }
 
     private static AbortDecided AbortFrom(Proto.EndedTransaction proto) =>
         new(new TransactionId(proto.Id), (long)proto.Nonce, FromProto(proto.Serial), proto.Reason)
         {
-            Undelivered = proto.Undelivered is { } transaction ? TransactionMapping.FromProto(transaction) : null,
+            Undelivered = proto.Undelivered.IsEmpty ? null : Decode(proto.Undelivered),
         };
 
     private static CoordinatorCheckpoint FromProto(Proto.KeptCoordinators proto) =>
-        new(proto.Round, [.. proto.Begun.Select(TransactionMapping.FromProto)], [.. proto.Active.Select(FromProto)],
-            [.. proto.Ended.Where(ended => ended.Undelivered is null).Select(FromProto)], [.. proto.Forgotten.Select(FromProto)])
+        new(proto.Round, [.. proto.Begun.Select(Decode)], [.. proto.Active.Select(FromProto)],
+            [.. proto.Ended.Where(ended => ended.Undelivered.IsEmpty).Select(FromProto)], [.. proto.Forgotten.Select(FromProto)])
         {
-            Aborting = [.. proto.Ended.Where(ended => ended.Undelivered is not null).Select(AbortFrom)],
+            Aborting = [.. proto.Ended.Where(ended => !ended.Undelivered.IsEmpty).Select(AbortFrom)],
         };
 
     private static Proto.KeptCoordinators Write(CoordinatorCheckpoint kept)
     {
         var proto = new Proto.KeptCoordinators { Round = kept.Round };
-        proto.Begun.AddRange(kept.Begun.Select(TransactionMapping.ToProto));
+        proto.Begun.AddRange(kept.Begun.Select(Encode));
         proto.Active.AddRange(kept.Active.Select(Write));
         proto.Ended.AddRange(kept.Aborting.Select(Write));
         proto.Ended.AddRange(kept.Ended.Select(Write));
@@ -226,7 +218,7 @@ internal static class TransactionEventMapping
     {
         var proto = new Proto.BranchSnapshot
         {
-            Transaction = TransactionMapping.ToProto(branch.Transaction),
+            Transaction = Encode(branch.Transaction),
             Operation = TransactionMapping.ToProto(branch.Operation),
             State = (int)branch.State,
             IsReadOnly = branch.IsReadOnly,
@@ -240,7 +232,7 @@ internal static class TransactionEventMapping
         return proto;
     }
 
-    private static BranchSnapshot FromProto(Proto.BranchSnapshot proto) => new(TransactionMapping.FromProto(proto.Transaction),
+    private static BranchSnapshot FromProto(Proto.BranchSnapshot proto) => new(Decode(proto.Transaction),
         TransactionMapping.FromProto(proto.Operation), (BranchState)proto.State, proto.HasDecision ? (Decision)proto.Decision : null,
         proto.IsReadOnly, RequestMapping.FromProto(proto.Request), RequestMapping.FromProto(proto.Result))
     {
@@ -254,7 +246,7 @@ internal static class TransactionEventMapping
     {
         var proto = new Proto.KeptVotes { Instances = RegisterMapping.ToProto(kept.Instances) };
         proto.Stacked.AddRange(kept.Stacked.Select(Write));
-        proto.Transactions.AddRange(kept.Transactions.Select(TransactionMapping.ToProto));
+        proto.Transactions.AddRange(kept.Transactions.Select(Encode));
         proto.Ended.AddRange(kept.Ended.Select(Write));
         proto.Forgotten.AddRange(kept.Forgotten.Select(Write));
         return proto;

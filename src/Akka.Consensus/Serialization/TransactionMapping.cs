@@ -4,6 +4,7 @@ using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
 using Google.Protobuf;
+using static Akka.Consensus.Serialization.TransactionCodec;
 using Body = Akka.Consensus.Serialization.Proto.TransactionMessage.BodyOneofCase;
 using IMessage = Akka.Consensus.Core.IMessage;
 
@@ -27,13 +28,13 @@ internal static class TransactionMapping
     {
         return message switch
         {
-            StoreBatch store => new Proto.TransactionMessage { StoreBatch = TransactionEventMapping.ToProto(store.Batch, store.Number) },
-            BatchStored stored => new Proto.TransactionMessage
+            StoreBatch store => new() { StoreBatch = TransactionEventMapping.ToProto(store.Batch, store.Number) },
+            BatchStored stored => new()
             {
                 BatchStored = new() { Number = stored.Number, Begun = { stored.Begun }, Prepared = { stored.Prepared } },
             },
-            NeedPredecessor need => new Proto.TransactionMessage { NeedPredecessor = ToProto(need.Transaction) },
-            Run { Request: { } request } run => new Proto.TransactionMessage
+            NeedPredecessor need => new() { NeedPredecessor = Encode(need.Transaction) },
+            Run { Request: { } request } run => new()
             {
                 RunAttempt = new()
                 {
@@ -43,7 +44,7 @@ internal static class TransactionMapping
                     TraceParent = run.TraceParent ?? "",
                 },
             },
-            Prepare { Request: { } request } part => new Proto.TransactionMessage
+            Prepare { Request: { } request } part => new()
             {
                 PrepareAttempt = new()
                 {
@@ -55,61 +56,61 @@ internal static class TransactionMapping
                     TraceParent = part.TraceParent ?? "",
                 },
             },
-            Preparing preparing => new Proto.TransactionMessage { Preparing = ToProto(preparing.Transaction) },
-            Wound wound => new Proto.TransactionMessage { Wound = ToProto(wound.Transaction), WoundTimestamp = wound.Timestamp },
-            GetReceipt get => new Proto.TransactionMessage { GetReceipt = RequestMapping.ToProto(get) },
-            ReceiptQuery query => new Proto.TransactionMessage { ReceiptQuery = RequestMapping.ToProto(query) },
-            ReceiptReport report => new Proto.TransactionMessage { ReceiptReport = RequestMapping.ToProto(report) },
-            Run run => new Proto.TransactionMessage { Run = Write(run) },
-            Ask ask => new Proto.TransactionMessage { Ask = Write(ask) },
-            Outcome outcome => new Proto.TransactionMessage { Outcome = Write(outcome) },
-            TakeSerial take => new Proto.TransactionMessage
+            Preparing preparing => new() { Preparing = Encode(preparing.Transaction) },
+            Wound wound => new() { Wound = Encode(wound.Transaction), WoundTimestamp = wound.Timestamp },
+            GetReceipt get => new() { GetReceipt = RequestMapping.ToProto(get) },
+            ReceiptQuery query => new() { ReceiptQuery = RequestMapping.ToProto(query) },
+            ReceiptReport report => new() { ReceiptReport = RequestMapping.ToProto(report) },
+            Run run => new() { Run = Write(run) },
+            Ask ask => new() { Ask = Write(ask) },
+            Outcome outcome => new() { Outcome = Write(outcome) },
+            TakeSerial take => new()
             {
                 TakeSerial = new() { Client = take.Client.Value, Number = take.Number, IsBlock = take.IsBlock },
             },
-            SerialTaken taken => new Proto.TransactionMessage { SerialTaken = Write(taken) },
-            OutcomeForgotten forgotten => new Proto.TransactionMessage { OutcomeForgotten = forgotten.Number },
-            IdInUse used => new Proto.TransactionMessage { IdInUse = used.Number },
-            UnderWay underWay => new Proto.TransactionMessage { UnderWay = underWay.Number },
-            Prepare prepare => new Proto.TransactionMessage { Prepare = ToProto(prepare.Transaction, prepare.Operation) },
-            Voted voted => new Proto.TransactionMessage { Voted = Write(voted) },
-            Decide decide => new Proto.TransactionMessage { Decide = Write(decide) },
-            HandedOver handed => new Proto.TransactionMessage
+            SerialTaken taken => new() { SerialTaken = Write(taken) },
+            OutcomeForgotten forgotten => new() { OutcomeForgotten = forgotten.Number },
+            IdInUse used => new() { IdInUse = used.Number },
+            UnderWay underWay => new() { UnderWay = underWay.Number },
+            Prepare prepare => new() { Prepare = ToProto(prepare.Transaction, prepare.Operation) },
+            Voted voted => new() { Voted = Write(voted) },
+            Decide decide => new() { Decide = Write(decide) },
+            HandedOver handed => new()
             {
-                HandedOver = new() { Transaction = ToProto(handed.Transaction), Configuration = handed.Configuration },
+                HandedOver = new() { Transaction = Encode(handed.Transaction), Configuration = handed.Configuration },
             },
-            Acknowledged done => new Proto.TransactionMessage { Acknowledged = Write(done.Transaction, done.Decision) },
-            Forget forget => new Proto.TransactionMessage { Forget = forget.Id.Value },
-            NeedDecision { IsUrgent: true } need => new Proto.TransactionMessage { NeedHandOver = ToProto(need.Transaction) },
-            NeedDecision need => new Proto.TransactionMessage { NeedDecision = ToProto(need.Transaction) },
-            Unknown unknown => new Proto.TransactionMessage { Unknown = ToProto(unknown.Transaction) },
-            NeverBegun never => new Proto.TransactionMessage { NeverBegun = ToProto(never.Transaction) },
-            Waiting waiting => new Proto.TransactionMessage
+            Acknowledged done => new() { Acknowledged = Write(done.Transaction, done.Decision) },
+            Forget forget => new() { Forget = forget.Id.Value },
+            NeedDecision { IsUrgent: true } need => new() { NeedHandOver = Encode(need.Transaction) },
+            NeedDecision need => new() { NeedDecision = Encode(need.Transaction) },
+            Unknown unknown => new() { Unknown = Encode(unknown.Transaction) },
+            NeverBegun never => new() { NeverBegun = Encode(never.Transaction) },
+            Waiting waiting => new()
             {
                 Waiting = waiting.Id.Value,
                 LetsReadsPass = waiting.LetsReadsPass,
                 HasVotesAbove = waiting.HasVotesAbove,
             },
-            ProposeVote vote => new Proto.TransactionMessage { ProposeVote = Write(vote.Transaction, vote.Vote, vote.Reason, vote.Detail) },
-            Collected collected => new Proto.TransactionMessage { Collected = Write(collected) },
-            ForgetVotes forget => new Proto.TransactionMessage { ForgetVotes = Write(forget) },
-            PrepareVotes prepare => new Proto.TransactionMessage
+            ProposeVote vote => new() { ProposeVote = Write(vote.Transaction, vote.Vote, vote.Reason, vote.Detail) },
+            Collected collected => new() { Collected = Write(collected) },
+            ForgetVotes forget => new() { ForgetVotes = Write(forget) },
+            PrepareVotes prepare => new()
             {
                 PrepareVotes = ToProto(prepare.Transaction, prepare.Prepare.Ballot,
                 prepare.Prepare.Instances)
             },
             AcceptVotes accept =>
-                new Proto.TransactionMessage { AcceptVotes = ToProto(accept.Transaction, accept.Accept.Ballot, accept.Accept.Proposals) },
-            Concluded concluded => new Proto.TransactionMessage { Concluded = Write(concluded) },
-            PreCommit commit => new Proto.TransactionMessage { PreCommit = ToProto(commit.Transaction) },
-            PreCommitAcknowledged done => new Proto.TransactionMessage { PreCommitAcknowledged = ToProto(done.Transaction) },
-            StateReport report => new Proto.TransactionMessage { StateReport = Write(report) },
-            NoDecision none => new Proto.TransactionMessage { NoDecision = ToProto(none.Transaction) },
-            ListTransactions list => new Proto.TransactionMessage
+                new() { AcceptVotes = ToProto(accept.Transaction, accept.Accept.Ballot, accept.Accept.Proposals) },
+            Concluded concluded => new() { Concluded = Write(concluded) },
+            PreCommit commit => new() { PreCommit = Encode(commit.Transaction) },
+            PreCommitAcknowledged done => new() { PreCommitAcknowledged = Encode(done.Transaction) },
+            StateReport report => new() { StateReport = Write(report) },
+            NoDecision none => new() { NoDecision = Encode(none.Transaction) },
+            ListTransactions list => new()
             {
                 List = new Proto.ListTransactions { IsForwarded = list.IsForwarded, Suspects = { list.Suspects } },
             },
-            TransactionList listed => new Proto.TransactionMessage { Listed = TransactionListMapping.ToProto(listed) },
+            TransactionList listed => new() { Listed = TransactionListMapping.ToProto(listed) },
             _ => null,
         };
     }
@@ -118,7 +119,7 @@ internal static class TransactionMapping
     {
         Body.StoreBatch => new StoreBatch(from.StoreBatch.Number, TransactionEventMapping.BatchFrom(from.StoreBatch)),
         Body.BatchStored => new BatchStored(from.BatchStored.Number, [.. from.BatchStored.Begun], [.. from.BatchStored.Prepared]),
-        Body.NeedPredecessor => new NeedPredecessor(FromProto(from.NeedPredecessor)),
+        Body.NeedPredecessor => new NeedPredecessor(Decode(from.NeedPredecessor)),
         Body.Run => Read(from.Run),
         Body.RunAttempt => Read(from.RunAttempt.Run) with
         {
@@ -126,19 +127,19 @@ internal static class TransactionMapping
             MaxSilence = TimeSpan.FromTicks(from.RunAttempt.MaxSilenceTicks),
             TraceParent = from.RunAttempt.TraceParent is [_, ..] parent ? parent : null,
         },
-        Body.PrepareAttempt => new Prepare(FromProto(from.PrepareAttempt.Prepare.Transaction),
+        Body.PrepareAttempt => new Prepare(Decode(from.PrepareAttempt.Prepare.Transaction),
             FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request))
         {
             IsBatched = from.PrepareAttempt.IsBatched,
             Forgotten = from.PrepareAttempt.Forgotten.Select(id => new TransactionId(id)).ToArray(),
             TraceParent = from.PrepareAttempt.TraceParent is [_, ..] parent ? parent : null,
         },
-        Body.Preparing => new Preparing(FromProto(from.Preparing)),
-        Body.Wound => new Wound(FromProto(from.Wound), from.WoundTimestamp),
+        Body.Preparing => new Preparing(Decode(from.Preparing)),
+        Body.Wound => new Wound(Decode(from.Wound), from.WoundTimestamp),
         Body.GetReceipt => RequestMapping.FromProto(from.GetReceipt),
         Body.ReceiptQuery => RequestMapping.FromProto(from.ReceiptQuery),
         Body.ReceiptReport => RequestMapping.FromProto(from.ReceiptReport),
-        Body.Ask => new Ask(new ClientId(from.Ask.Client), from.Ask.Number, FromProto(from.Ask.Transaction))
+        Body.Ask => new Ask(new ClientId(from.Ask.Client), from.Ask.Number, Decode(from.Ask.Transaction))
         {
             NonParticipants = [.. from.Ask.NonParticipants],
         },
@@ -154,83 +155,57 @@ internal static class TransactionMapping
         Body.OutcomeForgotten => new OutcomeForgotten(from.OutcomeForgotten),
         Body.IdInUse => new IdInUse(from.IdInUse),
         Body.UnderWay => new UnderWay(from.UnderWay),
-        Body.Prepare => new Prepare(FromProto(from.Prepare.Transaction), FromProto(from.Prepare.Operation)),
-        Body.Voted => new Voted(FromProto(from.Voted.Transaction), (Vote)from.Voted.Vote, ReasonOf(from.Voted),
+        Body.Prepare => new Prepare(Decode(from.Prepare.Transaction), FromProto(from.Prepare.Operation)),
+        Body.Voted => new Voted(Decode(from.Voted.Transaction), (Vote)from.Voted.Vote, ReasonOf(from.Voted),
             RequestMapping.FromProto(from.Voted.Detail))
         {
-            After = from.Voted.After is { } after ? FromProto(after) : null,
+            After = from.Voted.After.IsEmpty ? null : Decode(from.Voted.After),
             HoldsReads = from.Voted.HoldsReads,
         },
-        Body.Decide => new Decide(FromProto(from.Decide.Transaction), (Decision)from.Decide.Decision)
+        Body.Decide => new Decide(Decode(from.Decide.Transaction), (Decision)from.Decide.Decision)
         {
             IsHandOver = from.Decide.IsHandOver,
             IsAnswered = from.Decide.IsAnswered,
         },
-        Body.HandedOver => new HandedOver(FromProto(from.HandedOver.Transaction), from.HandedOver.Configuration),
-        Body.NeedHandOver => new NeedDecision(FromProto(from.NeedHandOver)) { IsUrgent = true },
-        Body.Acknowledged => new Acknowledged(FromProto(from.Acknowledged.Transaction), (Decision)from.Acknowledged.Decision),
+        Body.HandedOver => new HandedOver(Decode(from.HandedOver.Transaction), from.HandedOver.Configuration),
+        Body.NeedHandOver => new NeedDecision(Decode(from.NeedHandOver)) { IsUrgent = true },
+        Body.Acknowledged => new Acknowledged(Decode(from.Acknowledged.Transaction), (Decision)from.Acknowledged.Decision),
         Body.Forget => new Forget(new TransactionId(from.Forget)),
-        Body.NeedDecision => new NeedDecision(FromProto(from.NeedDecision)),
-        Body.Unknown => new Unknown(FromProto(from.Unknown)),
-        Body.NeverBegun => new NeverBegun(FromProto(from.NeverBegun)),
+        Body.NeedDecision => new NeedDecision(Decode(from.NeedDecision)),
+        Body.Unknown => new Unknown(Decode(from.Unknown)),
+        Body.NeverBegun => new NeverBegun(Decode(from.NeverBegun)),
         Body.Waiting => new Waiting(new TransactionId(from.Waiting), from.LetsReadsPass, from.HasVotesAbove),
         Body.ProposeVote =>
-            new ProposeVote(FromProto(from.ProposeVote.Transaction), (Vote)from.ProposeVote.Vote, ReasonOf(from.ProposeVote),
+            new ProposeVote(Decode(from.ProposeVote.Transaction), (Vote)from.ProposeVote.Vote, ReasonOf(from.ProposeVote),
                 RequestMapping.FromProto(from.ProposeVote.Detail)),
-        Body.Collected => new Collected(FromProto(from.Collected.Transaction), RegisterMapping.Proposals(from.Collected.Votes))
+        Body.Collected => new Collected(Decode(from.Collected.Transaction), RegisterMapping.Proposals(from.Collected.Votes))
         {
             Details = RequestMapping.FromProto(from.Collected.Details),
         },
-        Body.ForgetVotes => new ForgetVotes(FromProto(from.ForgetVotes.Transaction), from.ForgetVotes.IsUnknown
+        Body.ForgetVotes => new ForgetVotes(Decode(from.ForgetVotes.Transaction), from.ForgetVotes.IsUnknown
             ? null : (Decision)from.ForgetVotes.Decision,
             from.ForgetVotes.HasReason ? from.ForgetVotes.Reason : null),
-        Body.PrepareVotes => new PrepareVotes(FromProto(from.PrepareVotes.Transaction),
+        Body.PrepareVotes => new PrepareVotes(Decode(from.PrepareVotes.Transaction),
             new Core.SinglePaxos.Prepare(CommandMapping.FromProto(from.PrepareVotes.Instances.Ballot),
                 RegisterMapping.FromProto(from.PrepareVotes.Instances.Instances_))),
-        Body.AcceptVotes => new AcceptVotes(FromProto(from.AcceptVotes.Transaction),
+        Body.AcceptVotes => new AcceptVotes(Decode(from.AcceptVotes.Transaction),
             new Core.SinglePaxos.Accept(CommandMapping.FromProto(from.AcceptVotes.Votes.Ballot),
                 RegisterMapping.Proposals(from.AcceptVotes.Votes))),
         Body.Concluded => new Concluded(from.Concluded.Name, (Decision)from.Concluded.Decision,
             from.Concluded.HasReason ? from.Concluded.Reason : null),
-        Body.PreCommit => new PreCommit(FromProto(from.PreCommit)),
-        Body.PreCommitAcknowledged => new PreCommitAcknowledged(FromProto(from.PreCommitAcknowledged)),
+        Body.PreCommit => new PreCommit(Decode(from.PreCommit)),
+        Body.PreCommitAcknowledged => new PreCommitAcknowledged(Decode(from.PreCommitAcknowledged)),
         Body.StateReport =>
-            new StateReport(FromProto(from.StateReport.Transaction), from.StateReport.IsPreCommitted, from.StateReport.HasRecovered),
-        Body.NoDecision => new NoDecision(FromProto(from.NoDecision)),
+            new StateReport(Decode(from.StateReport.Transaction), from.StateReport.IsPreCommitted, from.StateReport.HasRecovered),
+        Body.NoDecision => new NoDecision(Decode(from.NoDecision)),
         Body.List => new ListTransactions { IsForwarded = from.List.IsForwarded, Suspects = [.. from.List.Suspects] },
         Body.Listed => TransactionListMapping.FromProto(from.Listed),
         _ => throw CommandMapping.Unknown("message about a transaction"),
     };
 
-    /// <summary>Maps a transaction's description.</summary>
-    public static Proto.Transaction ToProto(Transaction transaction)
-    {
-        var proto = new Proto.Transaction
-        {
-            Id = transaction.Id.Value,
-            Nonce = (ulong)transaction.Nonce,
-            Protocol = (int)transaction.Protocol,
-            Coordinator = transaction.Coordinator.Value,
-            Serial = transaction.Serial,
-        };
-
-        // Nearly every message and row has one. An empty list would grow to eight items.
-        (proto.Participants.Capacity, proto.Acceptors.Capacity) = (transaction.Participants.Length, transaction.Acceptors.Length);
-        foreach (var participant in transaction.Participants)
-            proto.Participants.Add(participant);
-        foreach (var acceptor in transaction.Acceptors)
-            proto.Acceptors.Add(acceptor.Value);
-        return proto;
-    }
-
-    /// <summary>Maps a received or stored transaction's description.</summary>
-    public static Transaction FromProto(Proto.Transaction? proto) =>
-        new(new TransactionId(CommandMapping.Whole(proto).Id), (long)proto.Nonce, (CommitProtocol)proto.Protocol,
-        new NodeId(proto.Coordinator), [.. proto.Participants], [.. proto.Acceptors.Select(a => new NodeId(a))], proto.Serial);
-
     /// <summary>Maps a participant's operation, with its transaction.</summary>
     public static Proto.PrepareTransaction ToProto(Transaction transaction, Operation operation) =>
-        new() { Transaction = ToProto(transaction), Operation = ToProto(operation) };
+        new() { Transaction = Encode(transaction), Operation = ToProto(operation) };
 
     /// <summary>Maps a received or stored operation.</summary>
     public static Operation FromProto(Proto.Operation? proto) =>
@@ -250,7 +225,7 @@ internal static class TransactionMapping
 
     private static Proto.FrameItem Write(FrameItem item) => new() { Participant = item.Participant, Message = ToProto(item.Message) };
 
-    private static Run Read(Proto.RunTransaction run) => new(new ClientId(run.Client), run.Number, FromProto(run.Transaction),
+    private static Run Read(Proto.RunTransaction run) => new(new ClientId(run.Client), run.Number, Decode(run.Transaction),
         [.. run.Operations.Select(FromProto)], run.HasTimeoutTicks ? TimeSpan.FromTicks(run.TimeoutTicks) : TimeSpan.MaxValue);
 
     private static Proto.RunTransaction Write(Run run)
@@ -259,7 +234,7 @@ internal static class TransactionMapping
         {
             Client = run.Client.Value,
             Number = run.Number,
-            Transaction = ToProto(run.Transaction),
+            Transaction = Encode(run.Transaction),
         };
         if (Command.IsInRange(run.Timeout.Ticks)) // a timeout too long to be sent is no limit
             proto.TimeoutTicks = run.Timeout.Ticks;
@@ -271,7 +246,7 @@ internal static class TransactionMapping
     {
         Client = ask.Client.Value,
         Number = ask.Number,
-        Transaction = ToProto(ask.Transaction),
+        Transaction = Encode(ask.Transaction),
         NonParticipants = { ask.NonParticipants },
     };
 
@@ -287,7 +262,7 @@ internal static class TransactionMapping
 
     private static Proto.TransactionVote Write(Transaction transaction, Vote vote, string? reason, VoteDetail? detail)
     {
-        var proto = new Proto.TransactionVote { Transaction = ToProto(transaction), Vote = (int)vote };
+        var proto = new Proto.TransactionVote { Transaction = Encode(transaction), Vote = (int)vote };
         proto.Detail = RequestMapping.ToProto(detail);
         if (reason is not null)
             proto.Reason = reason;
@@ -297,14 +272,14 @@ internal static class TransactionMapping
     private static Proto.TransactionVote Write(Voted voted)
     {
         var proto = Write(voted.Transaction, voted.Vote, voted.Reason, voted.Detail);
-        (proto.After, proto.HoldsReads) = (voted.After is { } after ? ToProto(after) : null, voted.HoldsReads);
+        (proto.After, proto.HoldsReads) = (voted.After is { } after ? Encode(after) : ByteString.Empty, voted.HoldsReads);
         return proto;
     }
 
     private static string? ReasonOf(Proto.TransactionVote vote) => vote.HasReason ? vote.Reason : null;
 
     private static Proto.TransactionDecision Write(Transaction transaction, Decision decision) =>
-        new() { Transaction = ToProto(transaction), Decision = (int)decision };
+        new() { Transaction = Encode(transaction), Decision = (int)decision };
 
     private static Proto.TransactionDecision Write(Decide decide)
     {
@@ -316,12 +291,12 @@ internal static class TransactionMapping
     /// <summary>Maps the votes of a transaction in a ballot.</summary>
     public static Proto.VotesOfTransaction ToProto(Transaction transaction, Ballot ballot,
         IReadOnlyList<Core.SinglePaxos.Proposal> proposals) =>
-        new() { Transaction = ToProto(transaction), Votes = RegisterMapping.ToProto(ballot, proposals) };
+        new() { Transaction = Encode(transaction), Votes = RegisterMapping.ToProto(ballot, proposals) };
 
     /// <summary>Maps the instances of a transaction in a ballot.</summary>
     public static Proto.InstancesOfTransaction ToProto(Transaction transaction, Ballot ballot,
         IReadOnlyList<Core.SinglePaxos.InstanceId> instances) =>
-        new() { Transaction = ToProto(transaction), Instances = RegisterMapping.ToProto(ballot, instances) };
+        new() { Transaction = Encode(transaction), Instances = RegisterMapping.ToProto(ballot, instances) };
 
     private static Proto.SerialAnswer Write(SerialTaken taken)
     {
@@ -343,7 +318,7 @@ internal static class TransactionMapping
     {
         var proto = new Proto.ForgetVotes
         {
-            Transaction = ToProto(forget.Transaction),
+            Transaction = Encode(forget.Transaction),
             Decision = (int)forget.Decision.GetValueOrDefault(),
             IsUnknown = forget.Decision is null,
         };
@@ -354,14 +329,14 @@ internal static class TransactionMapping
 
     private static Proto.BranchReport Write(StateReport report) => new()
     {
-        Transaction = ToProto(report.Transaction),
+        Transaction = Encode(report.Transaction),
         IsPreCommitted = report.IsPreCommitted,
         HasRecovered = report.HasRecovered,
     };
 
     private static Proto.CollectedVotes Write(Collected collected) => new()
     {
-        Transaction = ToProto(collected.Transaction),
+        Transaction = Encode(collected.Transaction),
         Votes = RegisterMapping.ToProto(null, collected.Votes),
         Details = { collected.Details.Select(RequestMapping.ToProto) },
     };

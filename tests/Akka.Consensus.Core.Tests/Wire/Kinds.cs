@@ -1,3 +1,4 @@
+using Akka.Consensus.Simulation.Wire;
 using Google.Protobuf.Reflection;
 using Proto = Akka.Consensus.Serialization.Proto;
 
@@ -12,7 +13,7 @@ internal static class Kinds
         var at = Proto.Packet.Descriptor;
         var names = path.Split(": ")[1].Split('.');
         foreach (var name in names[..^1])
-            at = at.FindFieldByName(name).MessageType;
+            at = Samples.HasTransaction(at.FindFieldByName(name)) ? Proto.Transaction.Descriptor : at.FindFieldByName(name).MessageType;
         var field = at.FindFieldByName(names[^1]);
         return field.FieldType == FieldType.Message && !field.IsRepeated
             && (Akka.Consensus.Serialization.FieldLimits.Of(field).IsOptional || field.RealContainingOneof is not null)

@@ -53,7 +53,8 @@ public sealed class LimitsSpec
                 refused.Add(field);
         }
 
-        var unbounded = seen.Except(refused)
+        // Only a vote to the coordinator has a predecessor. In a proposal, those bytes are never decoded.
+        var unbounded = seen.Except(refused).Where(f => !f.Contains("propose_vote.after.", StringComparison.Ordinal))
             .Where(f => !free.Contains(Kinds.Of(f)) && !f.EndsWith("operation.serializer", StringComparison.Ordinal)
             && !f.EndsWith("operations.serializer", StringComparison.Ordinal)
             && !f.EndsWith("result.serializer", StringComparison.Ordinal));

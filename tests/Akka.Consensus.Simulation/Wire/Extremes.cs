@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using Akka.Consensus.Serialization;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Proto = Akka.Consensus.Serialization.Proto;
 
 namespace Akka.Consensus.Simulation.Wire;
 
@@ -37,7 +38,7 @@ internal static class Extremes
                 if (value is Count count && count.Items * MinItemBytes(At(sample, path), field) > maxListBytes)
                     continue;
                 var copy = Samples.Copy(sample);
-                Apply(At(copy, path), field, value);
+                Apply(copy, path, field, value);
                 yield return new Extreme($"{sample.Descriptor.Name}: {string.Concat(path.Select(p => p.Name + "."))}{field.Name} = "
                     + $"{Show(value)}", copy);
             }
@@ -48,7 +49,8 @@ internal static class Extremes
     private static IEnumerable<Extreme> AllFields(IMessage sample)
     {
         var fields = FieldsOf(sample, [])
-            .Where(f => f.Field.FieldType != FieldType.Message && f.Path.Append(f.Field).All(p => p.Name is not "from_role")).ToList();
+            .Where(f => f.Field.FieldType != FieldType.Message && !Samples.HasTransaction(f.Field))
+            .Where(f => f.Path.Append(f.Field).All(p => p.Name is not "from_role")).ToList();
         var most = fields.Count == 0 ? 0 : fields.Max(f => ValuesOf(f.Field).Count);
         for (var i = 0; i < most; i++)
         {
@@ -56,7 +58,7 @@ internal static class Extremes
             foreach (var (path, field) in fields)
             {
                 var values = ValuesOf(field);
-                Apply(At(copy, path), field, values[Math.Min(i, values.Count - 1)]);
+                Apply(copy, path, field, values[Math.Min(i, values.Count - 1)]);
             }
 
             yield return new Extreme($"{sample.Descriptor.Name}: every field at its extreme {i}", copy);
@@ -70,7 +72,7 @@ internal static class Extremes
             if (field.RealContainingOneof is { } oneof && oneof.Accessor.GetCaseFieldDescriptor(message) != field)
                 continue;
             yield return (path, field);
-            if (field.FieldType != FieldType.Message || PartOf(message, field) is not { } part)
+            if (PartOf(message, field) is not { } part)
                 continue;
             foreach (var inner in FieldsOf(part, [.. path, field]))
                 yield return inner;
@@ -80,15 +82,24 @@ internal static class Extremes
     private static IMessage At(IMessage message, FieldDescriptor[] path) => path.Aggregate(message, (at, field) => PartOf(at, field)!);
 
     private static IMessage? PartOf(IMessage message, FieldDescriptor field) =>
-        field.Accessor.GetValue(message) switch
+        (field.IsRepeated ? ((IList)field.Accessor.GetValue(message)).Cast<object>().FirstOrDefault() : field.Accessor.GetValue(message))
+        switch
         {
-            IList { Count: > 0 } items => items[0] as IMessage,
+            ByteString bytes when Samples.HasTransaction(field) => Proto.Transaction.Parser.ParseFrom(bytes),
             IMessage part => part,
             _ => null,
         };
 
     // A message in a list also has a tag and a length.
     private static long MinItemBytes(IMessage message, FieldDescriptor list) => PartOf(message, list)?.CalculateSize() + 2 ?? 1;
+
+    private static void Apply(IMessage root, FieldDescriptor[] path, FieldDescriptor field, object? value)
+    {
+        var part = At(root, path);
+        Apply(part, field, value);
+        if (part is Proto.Transaction && path is [.. var above, var holder])
+            Apply(At(root, above), holder, part.ToByteString());
+    }
 
     private static void Apply(IMessage message, FieldDescriptor field, object? value)
     {

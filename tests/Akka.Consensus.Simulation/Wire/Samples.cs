@@ -24,13 +24,21 @@ internal static class Samples
             yield return usual;
             foreach (var other in OtherProtocols(usual))
                 yield return other;
-            foreach (var field in kind.Fields.InDeclarationOrder().Where(f => f.FieldType == FieldType.Message && IsSet(f, choice)))
+            foreach (var field in kind.Fields.InDeclarationOrder().Where(f => IsSet(f, choice)))
             {
-                foreach (var other in Of(field.MessageType).Skip(1))
+                foreach (var other in PartsFor(field).Skip(1))
                     yield return With(usual, field, other);
             }
         }
     }
+
+    /// <summary>Whether the field has the bytes of a <see cref="Proto.Transaction"/>.</summary>
+    public static bool HasTransaction(FieldDescriptor field) => field.FieldType == FieldType.Bytes
+        && field.File == Proto.Transaction.Descriptor.File && field.ContainingType != Proto.Operation.Descriptor;
+
+    private static IEnumerable<object> PartsFor(FieldDescriptor field) =>
+        HasTransaction(field) ? Of(Proto.Transaction.Descriptor).Select(transaction => transaction.ToByteString())
+        : field.FieldType == FieldType.Message ? Of(field.MessageType) : Enumerable.Empty<object>();
 
     /// <summary>Only Paxos Commit has acceptors. Receivers refuse a transaction of another protocol that lists any.</summary>
     private static IEnumerable<IMessage> OtherProtocols(IMessage message)
@@ -92,6 +100,7 @@ internal static class Samples
         FieldType.Fixed64 => 7UL,
         FieldType.Bool => true,
         FieldType.Enum => Enum.ToObject(field.EnumType.ClrType, 1),
+        FieldType.Bytes when HasTransaction(field) => PartsFor(field).First(),
         FieldType.Bytes => ByteString.CopyFrom(1),
         FieldType.String => field.FullName == "akka.consensus.LockDemand.name" ? "other" : Name,
         FieldType.Message => Of(field.MessageType).First(),

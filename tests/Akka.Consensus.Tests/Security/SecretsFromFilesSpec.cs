@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tls;
+using Google.Protobuf.WellKnownTypes;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Security;
@@ -20,7 +21,7 @@ public sealed class SecretsFromFilesSpec
     public void A_voter_should_ignore_only_a_final_line_break(string own, string shown, bool isAccepted)
     {
         Assert.Equal(isAccepted, new AcceptedSecret(own).Permits(ClientSecret.Of(shown)));
-        Assert.Equal(isAccepted, new GroupKey(own).Open(new GroupKey(shown).Seal([1])) is [1]);
+        Assert.Equal(isAccepted, new GroupKey(own).Open(new GroupKey(shown).Seal(new Empty()), Empty.Parser.ParseFrom) is not null);
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Serialization;
 using Akka.Serialization;
+using Google.Protobuf.WellKnownTypes;
 using Xunit;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
@@ -40,9 +41,9 @@ public sealed class GroupKeySpec : IDisposable
     {
         GroupKey[] steps = [Keys("old", ""), Keys("old", "new"), Keys("new", "old"), Keys("new", "")];
 
-        Assert.All([0, 1, 2], i => Assert.Equal([1], steps[i].Open(steps[i + 1].Seal([1]))));
-        Assert.All([0, 1, 2], i => Assert.Equal([1], steps[i + 1].Open(steps[i].Seal([1]))));
-        Assert.All([steps[0], new GroupKey("")], refused => Assert.Null(steps[^1].Open(refused.Seal([1]))));
+        Assert.All([0, 1, 2], i => Assert.Equal(1, Open(steps[i], steps[i + 1].Seal(Number(1)))));
+        Assert.All([0, 1, 2], i => Assert.Equal(1, Open(steps[i + 1], steps[i].Seal(Number(1)))));
+        Assert.All([steps[0], new GroupKey("")], refused => Assert.Null(Open(steps[^1], refused.Seal(Number(1)))));
 
         static GroupKey Keys(string own, string accepted) =>
             GroupKey.Of($"akka.consensus {{ group-key = {own}, accepted-group-key = \"{accepted}\" }}")!;
@@ -102,13 +103,17 @@ public sealed class GroupKeySpec : IDisposable
         var (from, to) = (new GroupKey("a key"), new GroupKey("a key"));
 
         var payloads = (await Task.WhenAll(Enumerable.Range(0, 8).Select(i => Task.Run(() =>
-            Enumerable.Range(0, Each).Select(_ => (Number: (byte)i, Payload: from.Seal([(byte)i]))).ToList()))))
+            Enumerable.Range(0, Each).Select(_ => (Number: i, Payload: from.Seal(Number(i)))).ToList()))))
             .SelectMany(l => l).ToList();
 
         Assert.Equal(8 * Each, payloads.Select(l => Convert.ToHexString(l.Payload.AsSpan(0, 24))).Distinct().Count());
-        Assert.All(payloads.AsParallel().Select(l => (l.Number, Message: to.Open(l.Payload))).ToList(), l =>
-            Assert.Equal<byte>([l.Number], l.Message!));
+        Assert.All(payloads.AsParallel().Select(l => (l.Number, Message: Open(to, l.Payload))).ToList(), l =>
+            Assert.Equal(l.Number, l.Message));
     }
+
+    private static Int32Value Number(int value) => new() { Value = value };
+
+    private static int? Open(GroupKey key, byte[] payload) => key.Open(payload, Int32Value.Parser.ParseFrom)?.Value;
 
     public void Dispose()
     {
