@@ -15,10 +15,11 @@ internal sealed class Quorum
     /// might not intersect.</exception>
     public Quorum(IEnumerable<NodeId> members, int phase1, int phase2)
     {
-        Members = [.. members.Distinct().Order()];
+        Members = members.ToImmutableArray().Sort();
         Phase1 = phase1;
         Phase2 = phase2;
-        Invariant.Require(Members.Length == members.Count(), "a member is listed twice");
+        for (var i = 1; i < Members.Length; i++)
+            Invariant.Require(Members[i - 1] != Members[i], "a member is listed twice");
         Invariant.Require(phase1 + phase2 > Members.Length, "P9: a phase-1 quorum must meet every phase-2 quorum");
         Invariant.Require(phase1 <= Members.Length && phase2 <= Members.Length, "a quorum is no larger than the group");
     }

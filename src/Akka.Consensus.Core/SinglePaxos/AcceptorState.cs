@@ -9,14 +9,14 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     /// <summary>The usual number of obsolete entries from which the journal is rewritten.</summary>
     public const int MinGarbage = 1024;
 
-    private readonly SortedDictionary<InstanceId, (Ballot Promised, Vote? Accepted)> _instances = [];
+    private readonly Dictionary<InstanceId, (Ballot Promised, Vote? Accepted)> _instances = [];
     private int _garbage;
 
     /// <summary>The number of stored instances.</summary>
     public int Count => _instances.Count;
 
     /// <summary>The stored instances, in order.</summary>
-    public IEnumerable<InstanceId> Instances => _instances.Keys;
+    public IEnumerable<InstanceId> Instances => _instances.Keys.Order();
 
     /// <summary>The number of entries that a checkpoint would write.</summary>
     protected virtual int CheckpointSize => _instances.Count;
@@ -105,7 +105,7 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     /// <summary>Stores the whole state.</summary>
     protected void Checkpoint(Effects effects)
     {
-        effects.Persist(NewCheckpoint([.. _instances.Select(i => new InstanceState(i.Key, i.Value.Promised, i.Value.Accepted))]));
+        effects.Persist(NewCheckpoint([.. Instances.Select(i => new InstanceState(i, PromisedIn(i), AcceptedIn(i)))]));
         _garbage = 0;
     }
 

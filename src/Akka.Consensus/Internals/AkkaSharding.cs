@@ -25,11 +25,12 @@ internal static class AkkaSharding
     private static readonly Type? RegionType = TypeOf("ShardRegion");
     private static readonly Type? EnvelopeType = TypeOf("ShardingEnvelope");
     private static readonly Type? ExtractorType = TypeOf("IMessageExtractor");
-    private static readonly MethodInfo? GetRegion = ExtensionType?.GetMethod("ShardRegion", [typeof(string)]);
-    private static readonly MethodInfo? GetTypeNames = ExtensionType?.GetProperty("ShardTypeNames")?.GetMethod;
-    private static readonly MethodInfo? GetShardId = ExtractorType?.GetMethod("ShardId", [typeof(string), typeof(object)]);
-    private static readonly MethodInfo? GetMessage = ExtractorType?.GetMethod("EntityMessage", [typeof(object)]);
-    private static readonly ConstructorInfo? NewEnvelope = EnvelopeType?.GetConstructor([typeof(string), typeof(object)]);
+    private static readonly MethodInvoker? GetRegion = InvokerOf(ExtensionType, "ShardRegion", typeof(string));
+    private static readonly MethodInvoker? GetTypeNames = InvokerOf(ExtensionType, "get_ShardTypeNames");
+    private static readonly MethodInvoker? GetShardId = InvokerOf(ExtractorType, "ShardId", typeof(string), typeof(object));
+    private static readonly MethodInvoker? GetMessage = InvokerOf(ExtractorType, "EntityMessage", typeof(object));
+    private static readonly ConstructorInvoker? NewEnvelope =
+        EnvelopeType?.GetConstructor([typeof(string), typeof(object)]) is { } constructor ? ConstructorInvoker.Create(constructor) : null;
     private static readonly FieldInfo?[] Fields = Array.ConvertAll(
         ["Role", "LeaseSettings", "StateStoreMode", "JournalPluginId", "RememberEntities"], name => SettingsType?.GetField(name));
 
@@ -91,7 +92,7 @@ internal static class AkkaSharding
         actor.Elements is ["system", _, _, "singleton", "coordinator"] ? actor.Parent.Parent : null;
 
     /// <summary>Puts a message into a ShardingEnvelope.</summary>
-    public static object Wrap(string entityId, object message) => NewEnvelope!.Invoke([entityId, message]);
+    public static object Wrap(string entityId, object message) => NewEnvelope!.Invoke(entityId, message);
 
     /// <summary>Whether a region's extractor passes this message on in a ShardingEnvelope. A failure would restart the shard.</summary>
     public static bool CanRoute(IActorRef region, string entityId, object message) =>
@@ -120,14 +121,17 @@ internal static class AkkaSharding
     private static object? ExtensionOf(ActorSystem system) =>
         ExtensionType is not null && system.TryGetExtension(ExtensionType, out var extension) ? extension : null;
 
+    private static MethodInvoker? InvokerOf(Type? type, string name, params Type[] parameters) =>
+        type?.GetMethod(name, parameters) is { } method ? MethodInvoker.Create(method) : null;
+
     /// <returns>Null if there is no target, or if the method throws.</returns>
-    private static object? Call(MethodInfo? method, object? target, params object[] arguments)
+    private static object? Call(MethodInvoker? method, object? target, params Span<object?> arguments)
     {
         try
         {
             return target is null ? null : method?.Invoke(target, arguments);
         }
-        catch (TargetInvocationException)
+        catch (Exception)
         {
             return null;
         }

@@ -22,8 +22,17 @@ internal static class LocalActors
     public static Type? ActorType(this IActorRef? actor) => CellOf(actor)?.Props.Type;
 
     /// <summary>The first argument of this type in the actor's Props. A stopped actor has none.</summary>
-    public static object? Argument(this IActorRef? actor, Type type) =>
-        CellOf(actor)?.Props.Arguments?.FirstOrDefault(type.IsInstanceOfType);
+    public static object? Argument(this IActorRef? actor, Type type)
+    {
+        // Runs for each message to an entity, so it allocates nothing.
+        foreach (var argument in CellOf(actor)?.Props.Arguments ?? [])
+        {
+            if (type.IsInstanceOfType(argument))
+                return argument;
+        }
+
+        return null;
+    }
 
     public static T? Argument<T>(this IActorRef? actor) => (T?)actor.Argument(typeof(T));
 

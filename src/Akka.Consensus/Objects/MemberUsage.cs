@@ -3,6 +3,7 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Support;
@@ -18,6 +19,7 @@ internal sealed class MemberUsage
 {
     private static readonly ConcurrentDictionary<(Type Type, ObjectComparison.Scope Scope), Member[]> Members = [];
     private static readonly ConcurrentDictionary<Type, string[][]> Retired = [];
+    private static readonly ConcurrentDictionary<Type, ushort[]> OwnHashes = [];
 
     // A member is identified by its own name and that of its parent, because types may be renamed.
     private readonly Dictionary<(string Parent, string Name), int> _uses = [];
@@ -45,9 +47,7 @@ internal sealed class MemberUsage
                 _retired.Add((retired is [.., var parent, _] ? parent : path.Name, retired[^1]));
 
             // The content of a cache may have a cache of its own, and so on without end.
-            var unset = fills ? members.Select(member => member.Field).Where(field => field.GetValue(value) is null).ToArray() : [];
-            if (fills && members.Length > 0)
-                FillCaches(value);
+            var unset = fills && members.Length > 0 ? FillUnset(value, members) : [];
             foreach (var member in members)
             {
                 var part = member.Field.GetValue(value);
@@ -89,6 +89,14 @@ internal sealed class MemberUsage
         return bytes.Length == 0 ? null : Value.Wrap(bytes);
     }
 
+    /// <summary>Whether all the sender's members are the type's own. Then none of its objects <see cref="Lacks"/> one.</summary>
+    public static bool AreDeclaredBy(Type type, Value hashes)
+    {
+        var own = OwnHashes.GetOrAdd(type, static root =>
+            Array.ConvertAll(MembersOf(root, ObjectComparison.Scope.Operation), member => HashOf(("", member.Name))));
+        return BitConverter.IsLittleEndian && !MemoryMarshal.Cast<byte, ushort>(hashes.Bytes.Span).ContainsAnyExcept(own);
+    }
+
     /// <summary>Whether a member that the sender has used is missing here. If as many are in use, it was only renamed.</summary>
     public bool Lacks(Value hashes) => FindSurplus(hashes)?.Except(_uses.Keys.Select(HashOf)).Any() == true;
 
@@ -113,6 +121,14 @@ internal sealed class MemberUsage
             .Select(i => BinaryPrimitives.ReadUInt16LittleEndian(hashes.Bytes.Span[(i * sizeof(ushort))..]))
             .Except(_retired.Except(_uses.Keys).Select(HashOf)).ToList();
         return used < sent.Count ? sent : null;
+    }
+
+    /// <returns>The fields that were null before the caches were filled.</returns>
+    private static FieldInfo[] FillUnset(object value, Member[] members)
+    {
+        FieldInfo[] unset = [.. members.Select(member => member.Field).Where(field => field.GetValue(value) is null)];
+        FillCaches(value);
+        return unset;
     }
 
     private static ushort HashOf((string Parent, string Name) path)
@@ -187,6 +203,7 @@ internal sealed class MemberUsage
 
         public bool IsDefault(object? value) => IsEmpty(value) || IsEmpty(Default)
             ? IsEmpty(value) && IsEmpty(Default)
+            : value!.GetType().IsPrimitive ? value.Equals(Default)
             : IsSameKind(value) && ObjectComparison.FindDifference(value, Default, ObjectComparison.Scope.Operation) is null;
 
         // In the stored hashes, a list counts as used if its default is an ImmutableArray with the same items.

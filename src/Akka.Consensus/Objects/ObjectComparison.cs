@@ -28,7 +28,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 
     private readonly Stack<(object? Left, object? Right, FieldInfo? Field, object? Owner)> _pending = new();
     private readonly HashSet<Visit> _seen = [];
-    private readonly Dictionary<object, object> _partners = new(ReferenceEqualityComparer.Instance);
+    private Dictionary<object, object>? _partners;
 
     // The objects that have become several, and those that one of their references can change.
     private HashSet<object>? _split;
@@ -132,7 +132,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
             && CollectionComparison.IsReadOnly(left, field);
         if (!isView)
             (_changeable ??= new(ReferenceEqualityComparer.Instance)).Add(left);
-        if (!_partners.TryAdd(left, right) && _partners[left] != right)
+        if (!(_partners ??= new(ReferenceEqualityComparer.Instance)).TryAdd(left, right) && _partners[left] != right)
             (_split ??= new(ReferenceEqualityComparer.Instance)).Add(left);
         return _split?.Contains(left) == true && _changeable?.Contains(left) == true && !ObjectCopy.IsImmutable(left)
             && !(scope == Scope.MachineState && Immutable.GetOrAdd(left.GetType(), Immutability.Holds));

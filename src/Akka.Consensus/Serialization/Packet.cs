@@ -17,6 +17,10 @@ internal sealed record Packet(RoleAddress From, IMessage Message) : Event.IDeadL
     private static readonly object FromHere = new();
     private static readonly object FromAMember = new();
 
+    /// <summary>A message that this process creates for a receiver.</summary>
+    public Packet(RoleAddress from, IMessage message, RoleAddress to)
+        : this(from, message) => (To, Proof) = (to, FromHere);
+
     /// <summary>
     /// The receiver. An empty name means any receiver with that role. If a group key is configured, a message with a receiver leaves the
     /// process sealed, and only that receiver accepts it. Null for messages from processes outside the cluster, which have no key.

@@ -22,13 +22,19 @@ internal sealed class CallTable(CommitSettings settings)
     public void Add(TimeSpan now, Ticket ticket)
     {
         (ticket.Number, ticket.EnteredAt) = (++_tickets, now);
-        var families = ticket.Participants.Select(CallQueue.FamilyOf).Distinct();
-        ticket.Queues =
-        [
-            .. ticket.Participants.Order(StringComparer.Ordinal).Select(QueueOf),
-            .. families.Order(StringComparer.Ordinal).Select(name => QueueOf(CallQueue.Scope.Family, name)),
-            QueueOf(CallQueue.Scope.Process, ""),
-        ];
+        var participants = ticket.Participants.Sort(StringComparer.Ordinal);
+        var families = participants.Select(CallQueue.FamilyOf).ToList();
+        families.Sort(StringComparer.Ordinal);
+        var queues = new List<CallQueue>(participants.Length + 2);
+        foreach (var participant in participants)
+            queues.Add(QueueOf(participant));
+        foreach (var family in families)
+        {
+            if (QueueOf(CallQueue.Scope.Family, family) is var queue && queue != queues[^1])
+                queues.Add(queue);
+        }
+
+        ticket.Queues = [.. queues, QueueOf(CallQueue.Scope.Process, "")];
         foreach (var queue in ticket.Queues)
             queue.Calls++;
     }

@@ -44,7 +44,9 @@ internal static class VoteValue
     /// <summary>The instances of all participants.</summary>
     public static InstanceId[] InstancesOf(Transaction transaction)
     {
-        var name = NameOf(transaction);
-        return [.. transaction.Participants.Select(participant => new InstanceId(name, participant))];
+        var instances = new InstanceId[transaction.Participants.Length];
+        for (var i = 0; i < instances.Length; i++)
+            instances[i] = InstanceOf(transaction, transaction.Participants[i]);
+        return instances;
     }
 }

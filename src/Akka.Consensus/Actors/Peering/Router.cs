@@ -100,7 +100,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         var sender = message is ClientMessage passedOn && _clients.TryGetValue(passedOn.Client.Value, out var client)
             ? client.Reference
             : fromReference;
-        var packet = new Packet(from, message is StatusAnswer status ? Locate(status) : message) { Stamp = stamp }.Local().For(to);
+        var packet = new Packet(from, message is StatusAnswer status ? Locate(status) : message, to) { Stamp = stamp };
         if (to.Role == Role.Participant)
             peers.Participants.Send(to.Name, packet, sender);
         else if (message is Hello && to.Node == Roster.Everyone)

@@ -213,7 +213,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
 
     private static Transaction Place(TransactionId id, ImmutableArray<string> participants, TransactionOptions options,
         SerialTaken taken) => new(id, DrawNonce(), options.Protocol, taken.Coordinator, participants,
-            AcceptorsOf(options, taken.Coordinator, [.. taken.Voters.Order()]), taken.Serial);
+            AcceptorsOf(options, taken.Coordinator, taken.Voters.ToImmutableArray().Sort()), taken.Serial);
 
     private async Task<SerialTaken> TakeSerialAsync(string subject, bool isBlock, CancellationToken cancellationToken)
     {
@@ -263,10 +263,18 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
     /// can determine it, and completes the transaction if necessary; with other protocols they ask the participants. The acceptors come
     /// first, in their order. Participants ask them in the same order, so that two nodes do not compete to complete the transaction.
     /// </summary>
-    private IReadOnlyList<RequestTarget> QuestionsAbout(Transaction transaction, TransactionRequest first) =>
-        [new RequestTarget(To(transaction.Coordinator), first), .. transaction.Acceptors.Concat(Voters).Distinct()
-            .Where(v => v != transaction.Coordinator)
-            .Select(v => new RequestTarget(To(v), new Ask(first.Client, first.Number, transaction)))];
+    private IReadOnlyList<RequestTarget> QuestionsAbout(Transaction transaction, TransactionRequest first)
+    {
+        var ask = new Ask(first.Client, first.Number, transaction);
+        List<RequestTarget> questions = [new(To(transaction.Coordinator), first)];
+        foreach (var voter in transaction.Acceptors.AddRange(Voters))
+        {
+            if (voter != transaction.Coordinator && new RequestTarget(To(voter), ask) is var question && !questions.Contains(question))
+                questions.Add(question);
+        }
+
+        return questions;
+    }
 
     /// <summary>Chooses the acceptors among all voters that the coordinator knows, since this process may not know all of them.</summary>
     internal static ImmutableArray<NodeId> AcceptorsOf(TransactionOptions options, NodeId coordinator, ImmutableArray<NodeId> voters)

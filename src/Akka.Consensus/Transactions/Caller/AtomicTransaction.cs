@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Text;
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
@@ -13,7 +13,10 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     : IAtomicTransaction
 {
     private static readonly NodeId LongestNode = new(new string('x', NodeId.MaxLength));
-    private static readonly ImmutableArray<NodeId> MostAcceptors = [.. Enumerable.Repeat(LongestNode, 9)];
+
+    // The size of a description without its id and its participants, with the largest possible acceptors.
+    private static readonly int BaseSize =
+        new Transaction(new(""), 0, default, LongestNode, [], [.. Enumerable.Repeat(LongestNode, 9)], 0).Size;
 
     private readonly List<(string Participant, Operation Operation)> _parts = [];
     private string? _loss;
@@ -67,7 +70,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (!PlainText.IsValid(name, Transaction.MaxNameLength))
             throw new ArgumentException($"The path of a participant must have at most {Transaction.MaxNameLength} characters: {name}.",
                 parameter);
-        if (LargestWith(name).Size > Transaction.MaxBytes)
+        var names = _parts.Sum(p => WireSize.Of(p.Participant)) + WireSize.Of(name);
+        if (BaseSize + Encoding.UTF8.GetByteCount(id.Value) + names > Transaction.MaxBytes)
             throw new ArgumentException($"The paths of the participants take more than {Transaction.MaxBytes} bytes together. "
                 + "They are stored in every message.", parameter);
         var written = Operations.Write(system, operation);
@@ -152,10 +156,6 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (_parts.Count == 0)
             throw new InvalidOperationException("No participant is enlisted. There is nothing to commit.");
     }
-
-    /// <summary>The transaction with one more participant, and with the largest possible acceptors, to compute its maximum size.</summary>
-    private Transaction LargestWith(string next) =>
-        new(id, 0, options.Protocol, LongestNode, [.. _parts.Select(p => p.Participant), next], MostAcceptors, Serial: 0);
 
     private void RequireOpen()
     {

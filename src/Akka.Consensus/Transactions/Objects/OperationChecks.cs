@@ -75,7 +75,7 @@ internal sealed class OperationChecks(ExtendedActorSystem system) : IExtension
 
     private bool IsPartlyRead(Operation written, object read)
     {
-        if (written.Members is not { } used)
+        if (written.Members is not { } used || MemberUsage.AreDeclaredBy(read.GetType(), used))
             return false;
         var usage = new MemberUsage(read);
 

@@ -35,6 +35,12 @@ internal sealed class ActiveTransactions : IExtension
     /// <param name="unwritten">The events that the journal has not confirmed. Nobody has received a vote that is among them.</param>
     public void Update(string name, ParticipantRole role, IEnumerable<IEvent> unwritten)
     {
+        if (role.IsSettled)
+        {
+            Forget(name);
+            return;
+        }
+
         var storing = unwritten.OfType<Prepared>().Select(vote => vote.Transaction.Id).ToHashSet();
         Update(name, [.. role.Branches.Where(b => b.State != BranchState.Done).OrderBy(b => b.Since).Take(MaxItems).Select(EntryOf)]);
 

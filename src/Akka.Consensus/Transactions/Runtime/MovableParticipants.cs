@@ -62,8 +62,8 @@ internal static class MovableParticipants
             ThrowIfShuttingDown(system, $"The shard region '{type}'");
         if (!isRegion)
             throw new ArgumentException($"{region.Path} is not a running shard region or region proxy of this process.", nameof(region));
-        object[] messages = [AkkaSharding.Wrap(entityId, Unreadable.Packet), AkkaSharding.Wrap(entityId, operation), operation];
-        if (messages.Select(message => AkkaSharding.ShardFor(region, entityId, message)).OfType<string>().Distinct().Count() > 1)
+        var shard = ShardFor(AkkaSharding.Wrap(entityId, Unreadable.Packet));
+        if (shard is not null && (IsElsewhere(AkkaSharding.Wrap(entityId, operation)) || IsElsewhere(operation)))
         {
             throw new ArgumentException($"The message extractor of '{type}' chooses the shard of '{entityId}' by the message, so the "
                 + "entity could run twice. Let ShardId depend only on the entity id.", nameof(region));
@@ -72,6 +72,10 @@ internal static class MovableParticipants
         return canRoute ? NameOf(type, entityId) : throw new ArgumentException(
             $"The message extractor of '{type}' cannot route a ShardingEnvelope to '{entityId}'. Let EntityMessage return unknown messages "
             + "unchanged, and let ShardId depend only on the entity id.", nameof(region));
+
+        string? ShardFor(object message) => AkkaSharding.ShardFor(region, entityId, message);
+
+        bool IsElsewhere(object message) => ShardFor(message) is { } other && other != shard;
     }
 
     /// <summary>Call it if a local actor is gone. In a shutdown, that is not the caller's mistake.</summary>

@@ -52,8 +52,8 @@ internal sealed class ParticipantFrames
             return;
         foreach (var (name, message) in frame.Items)
         {
-            var single = new Packet(packet.From, message) { Stamp = packet.Stamp, RelayTo = name };
-            _peers.Participants.Relay(single.Local().For(new RoleAddress(Role.Participant, name)), sender);
+            var single = new Packet(packet.From, message, new RoleAddress(Role.Participant, name)) { Stamp = packet.Stamp };
+            _peers.Participants.Relay(name, single, sender);
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class ParticipantFrames
         foreach (var items in taken.GroupBy(each => each.To, each => each.Item))
         {
             foreach (var piece in Pieces.Of(items, item => item.Size!.Value))
-                _peers.Find(items.Key)?.Tell(new Packet(_relay!.Address, new Frame(piece)).Local().For(items.Key), _relay.Actor);
+                _peers.Find(items.Key)?.Tell(new Packet(_relay!.Address, new Frame(piece), items.Key), _relay.Actor);
         }
 
         return default;

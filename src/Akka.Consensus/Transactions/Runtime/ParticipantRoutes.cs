@@ -66,12 +66,12 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     }
 
     /// <summary>Passes a message on to a participant or its shard region in this process, and to no other relay.</summary>
-    public void Relay(Packet packet, IActorRef sender)
+    public void Relay(string participant, Packet packet, IActorRef sender)
     {
-        if (packet.RelayTo is { } name && MovableParticipants.IsName(name))
-            _ = TryDeliver(name, packet with { RelayTo = null }, sender);
-        else if (ActorPath.TryParse(packet.RelayTo, out var path) && IsLocal(path))
-            Resolve(path).Tell(packet with { RelayTo = null }, sender);
+        if (MovableParticipants.IsName(participant))
+            _ = TryDeliver(participant, packet, sender);
+        else if (ActorPath.TryParse(participant, out var path) && IsLocal(path))
+            Resolve(path).Tell(packet, sender);
     }
 
     /// <summary>The relays of the members on which these participants may run.</summary>

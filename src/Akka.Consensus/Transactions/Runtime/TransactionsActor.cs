@@ -71,8 +71,8 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
             ParticipantFailures.Of(_system).AddFailedCreation(actor, failure);
         else if (message is Packet { Message: Frame frame } framed)
             _peers.Frames.Deliver(framed, frame, Sender);
-        else if (message is Packet { RelayTo: not null } relayed)
-            _peers.Participants.Relay(relayed, Sender);
+        else if (message is Packet { RelayTo: { } participant } relayed)
+            _peers.Participants.Relay(participant, relayed with { RelayTo = null }, Sender);
         else if (message is Packet { Message: ListTransactions asked } packet)
             Answer(packet, asked);
         else if (message is Packet { Message: TransactionList list } report && IsFromMember(report))
@@ -99,7 +99,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
 
         // It is sent as from a participant, which only a member can be.
         var from = new RoleAddress(Role.Participant, Self.Path.ToStringWithAddress(self));
-        var report = new Packet(from, list).Local().For(Receiver);
+        var report = new Packet(from, list, Receiver);
         foreach (var node in _peers.Participants.RelaysAt(nodes.Distinct()))
             node.Tell(report, Self);
     }

@@ -13,6 +13,8 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
     /// <summary>Behind so many, the coordinator would probably repeat its messages. One notice costs less.</summary>
     public const int LongQueue = 16;
 
+    private static readonly List<Branch> NoHolders = [];
+
     private TimeSpan _woundAt = TimeSpan.MinValue;
     private bool _mayAdmit;
 
@@ -112,26 +114,26 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
 
     /// <summary>Also finds the claim's base.</summary>
     private bool MustWait(KeyClaim claim) => IsPaused || Queue.FindAhead(claim) is not null
-        || ((claim.Base = role.Chains.FindBase(claim, HoldersFor(claim))) is null && HoldersFor(claim).Any());
+        || (HoldersFor(claim) is var holders && (claim.Base = role.Chains.FindBase(claim, holders)) is null && holders.Count > 0);
 
-    private IEnumerable<Branch> HoldersFor(KeyClaim claim)
+    // Runs several times for each vote, and usually finds none.
+    private List<Branch> HoldersFor(KeyClaim claim)
     {
+        List<Branch>? holders = null;
         if (claim.Branch.Request is { } request && role.Attempts.Of(request.Key) is { } attempt && attempt != claim.Branch)
-            yield return attempt;
+            holders = [attempt];
         if (claim.IsAlone || IsPaused)
+            (holders ??= []).AddRange(role.Branches.Where(b => b.IsInDoubt || b.IsPreparing).Except([claim.Branch]));
+        for (var i = 0; i < claim.Keys.Count; i++)
         {
-            foreach (var other in role.Branches.Where(b => b != claim.Branch && (b.IsInDoubt || b.IsPreparing)))
-                yield return other;
-        }
-
-        foreach (var key in claim.Keys)
-        {
-            foreach (var id in role.Keys.HoldersOf(key, mayShare: !claim.IsWrite))
+            foreach (var id in role.Keys.HoldersOf(claim.Keys[i], mayShare: !claim.IsWrite))
             {
                 if (role.Find(id) is { } holder && Queue.HoldsKeys(holder))
-                    yield return holder;
+                    (holders ??= []).Add(holder);
             }
         }
+
+        return holders ?? NoHolders;
     }
 
     private void Wait(TimeSpan now, KeyClaim claim, Effects effects)
