@@ -263,7 +263,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
     /// can determine it, and completes the transaction if necessary; with other protocols they ask the participants. The acceptors come
     /// first, in their order. Participants ask them in the same order, so that two nodes do not compete to complete the transaction.
     /// </summary>
-    private IReadOnlyList<RequestTarget> QuestionsAbout(Transaction transaction, TransactionRequest first)
+    private List<RequestTarget> QuestionsAbout(Transaction transaction, TransactionRequest first)
     {
         var ask = new Ask(first.Client, first.Number, transaction);
         List<RequestTarget> questions = [new(To(transaction.Coordinator), first)];

@@ -15,6 +15,8 @@ internal sealed class Soak(Deployment deployment, string row, TimeSpan pause, Ca
 
     private readonly List<Sample> _samples = [];
 
+    public required bool HasFaults { get; init; }
+
     /// <returns>Whether the last interval had commits, and the sum of the balances is unchanged.</returns>
     public async Task<bool> RunAsync(int length, int interval)
     {
@@ -24,7 +26,7 @@ internal sealed class Soak(Deployment deployment, string row, TimeSpan pause, Ca
         var (clock, faults, commits) = (Stopwatch.StartNew(), 0, 0);
         while (clock.Elapsed.TotalSeconds is var began && began < length)
         {
-            var isDue = faults < 2 && began >= (faults + 1) * length / 3.0;
+            var isDue = HasFaults && faults < 2 && began >= (faults + 1) * length / 3.0;
             var (name, fault) = !isDue ? ("", Task.CompletedTask) : faults++ == 0 ? ("kill", KillAsync()) : ("pause", PauseAsync());
 
             // A line lasts until its member can respond again.
