@@ -5,18 +5,20 @@ internal sealed class BranchTable
 {
     private readonly SortedList<TransactionId, Branch> _open = [];
     private readonly ForgottenSerials _forgotten = new();
-    private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
-    private readonly RecentOutcomes<TransactionId, LeftReadOnly> _left;
+    private readonly RecentOutcomes _ended;
+    private readonly RecentOutcomes _left;
 
     public BranchTable(int maxOutcomes)
     {
-        _ended = new RecentOutcomes<TransactionId, TransactionResult>(maxOutcomes, _forgotten);
-        _left = new RecentOutcomes<TransactionId, LeftReadOnly>(maxOutcomes, _forgotten);
+        _ended = new RecentOutcomes(maxOutcomes, _forgotten);
+        _left = new RecentOutcomes(maxOutcomes, _forgotten);
     }
 
     public IReadOnlyCollection<Branch> Open => field ??= _open.Values.AsReadOnly();
 
     public int OutcomeCount => _ended.Count + _left.Count;
+
+    public long Footprint => _ended.Footprint + _left.Footprint;
 
     public Branch? Find(TransactionId id) => _open.GetValueOrDefault(id);
 
@@ -48,12 +50,12 @@ internal sealed class BranchTable
 
     public void Add(TransactionResult outcome) => _ended.Add(outcome);
 
-    public void Add(LeftReadOnly left) => _left.Add(left);
+    public void Add(LeftReadOnly left) => _left.Add(new TransactionResult(left.Id, left.Nonce, left.Serial, Decision.Commit));
 
     public void Remove(TransactionId id) => _open.Remove(id);
 
-    /// <inheritdoc cref="RecentOutcomes{TKey, T}.Expire"/>
-    public void Expire(int least, Predicate<TransactionResult> hasExpired) => _ended.Expire(least, hasExpired);
+    /// <inheritdoc cref="RecentOutcomes.Expire"/>
+    public void Expire(int least, TimeSpan wallClock, TimeSpan retention) => _ended.Expire(least, wallClock, retention);
 
     /// <summary>Drops the reasons of refusals, and the results of decided transactions.</summary>
     public void EraseResults()
@@ -65,8 +67,6 @@ internal sealed class BranchTable
             branch.Detail = null;
     }
 
-    public void TrimExcess() => _ended.TrimExcess();
-
     /// <summary>Transactions without a vote are not part of it. A stacked vote follows its predecessor.</summary>
     public ParticipantCheckpoint CreateCheckpoint() => new(
         [.. Open.Where(b => b.State != BranchState.Voting).OrderBy(b => b.Chain?.IndexOf(b) ?? 0)
@@ -74,7 +74,7 @@ internal sealed class BranchTable
             {
                 After = b.Below?.Transaction.Id,
             })],
-        [.. _ended.Items], [.. _left.Items], _forgotten.Items);
+        [.. _ended.Items], [.. _left.Items.Select(left => new LeftReadOnly(left.Id, left.Nonce, left.Serial))], _forgotten.Items);
 
     /// <summary>Replaces the outcomes by those of a checkpoint, and removes all branches.</summary>
     public void RestoreOutcomes(ParticipantCheckpoint kept)
@@ -89,6 +89,6 @@ internal sealed class BranchTable
         foreach (var outcome in kept.Ended)
             _ended.Add(outcome.At == default ? outcome with { At = latest } : outcome);
         foreach (var left in kept.Left)
-            _left.Add(left);
+            Add(left);
     }
 }

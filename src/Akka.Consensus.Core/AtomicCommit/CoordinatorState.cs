@@ -15,7 +15,7 @@ internal class CoordinatorState
     private readonly SortedDictionary<TransactionId, AbortDecided> _aborting = [];
     private readonly ForgottenSerials _forgotten = new();
     private readonly ForgottenSerials _checkpointed = new();
-    private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
+    private readonly RecentOutcomes _ended;
     private readonly RoundsOfCoordinators _rounds;
     private int _rows;
     private long _recoveredRound;
@@ -24,7 +24,7 @@ internal class CoordinatorState
     public CoordinatorState(NodeId self, CommitSettings settings)
     {
         _settings = settings;
-        _ended = new RecentOutcomes<TransactionId, TransactionResult>(settings.MaxOutcomes, _forgotten);
+        _ended = new RecentOutcomes(settings.MaxOutcomes, _forgotten);
         _rounds = new RoundsOfCoordinators(self, this);
     }
 

@@ -78,10 +78,7 @@ internal sealed record PreCommitted(TransactionId Id) : IEvent;
 /// participant in doubt that it had not voted.
 /// </summary>
 [DataContract]
-internal sealed record LeftReadOnly(TransactionId Id, long Nonce, SerialNumber Serial) : IEvent, IPastTransaction<TransactionId>
-{
-    TransactionId IPastTransaction<TransactionId>.Key => Id;
-}
+internal sealed record LeftReadOnly(TransactionId Id, long Nonce, SerialNumber Serial) : IEvent;
 
 /// <summary>A participant has refused the transaction and will never vote yes.</summary>
 [DataContract]

@@ -61,6 +61,12 @@ internal class ParticipantRole : IRole
     /// <summary>The outcomes of recent requests.</summary>
     public Receipts Receipts { get; init; }
 
+    /// <summary>Reports the <see cref="Footprint"/>, and returns which part of the process's room for ids is in use.</summary>
+    public Func<long, double> ShareMemory { get; init; } = static _ => 0;
+
+    /// <summary>The bytes that receipts and outcomes take in memory.</summary>
+    public long Footprint => Receipts.Footprint + _table.Footprint;
+
     /// <summary>The wall clock at this process's time zero. Receipts outlive the process, and with it its monotonic clock.</summary>
     public TimeSpan WallClockOffset { get => _history.WallClockOffset; init => _history.WallClockOffset = value; }
 

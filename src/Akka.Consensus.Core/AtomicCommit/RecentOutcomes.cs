@@ -1,84 +1,57 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.AtomicCommit;
-
-/// <summary>What a node remembers of a transaction that has ended.</summary>
-/// <typeparam name="TKey">By what it is looked up.</typeparam>
-internal interface IPastTransaction<out TKey>
-{
-    /// <summary>The id or the name of the transaction.</summary>
-    TKey Key { get; }
-
-    /// <summary>Tells the transaction from another one with the same key.</summary>
-    long Nonce { get; }
-
-    /// <summary>The serial number of the transaction.</summary>
-    SerialNumber Serial { get; }
-}
 
 /// <summary>
 /// The transactions that ended last, up to a fixed number. The oldest one is dropped for a new one; its serial number stays in
-/// <see cref="ForgottenSerials"/>. Several transactions may have the same key. Not thread-safe.
+/// <see cref="ForgottenSerials"/>. Several transactions may have the same id. Not thread-safe.
 /// </summary>
 /// <param name="capacity">The number of transactions.</param>
 /// <param name="forgotten">Gets the serial numbers of transactions that are dropped.</param>
-internal sealed class RecentOutcomes<TKey, T>(int capacity, ForgottenSerials forgotten)
-    where TKey : notnull
-    where T : class, IPastTransaction<TKey>
+internal sealed class RecentOutcomes(int capacity, ForgottenSerials forgotten) : PackedQueue<TransactionId, TransactionResult>
 {
-    private readonly Dictionary<TKey, List<T>> _byKey = [];
-    private readonly Queue<T> _order = new();
+    /// <summary>The oldest transaction with this id; null if none is remembered.</summary>
+    public TransactionResult? Find(TransactionId id) => FindAll(id) is [.., var oldest] ? oldest : null;
 
-    /// <summary>The number of transactions.</summary>
-    public int Count => _order.Count;
-
-    /// <summary>The transactions, oldest first.</summary>
-    public IEnumerable<T> Items => _order;
-
-    /// <summary>The oldest transaction with this key; null if none is remembered.</summary>
-    public T? Find(TKey key) => _byKey.GetValueOrDefault(key)?[0];
-
-    /// <summary>The transaction with this key and nonce; null if it is not remembered.</summary>
-    public T? Find(TKey key, long nonce) => _byKey.GetValueOrDefault(key)?.Find(ended => ended.Nonce == nonce);
-
-    /// <summary>Removes all, and keeps no serial numbers.</summary>
-    public void Clear()
-    {
-        _byKey.Clear();
-        _order.Clear();
-    }
+    /// <summary>The transaction with this id and nonce; null if it is not remembered.</summary>
+    public TransactionResult? Find(TransactionId id, long nonce) => FindAll(id) is [_, ..] found ? WithNonce(found, nonce) : null;
 
     /// <summary>Adds a transaction that has ended.</summary>
-    public void Add(T ended)
+    public void Add(TransactionResult ended)
     {
-        if (Find(ended.Key, ended.Nonce) is not null)
-            return;
-        if (!_byKey.TryAdd(ended.Key, [ended]))
-            _byKey[ended.Key].Add(ended);
-        _order.Enqueue(ended);
-        if (_order.Count > capacity)
-            DropOldest();
+        if (Find(ended.Id, ended.Nonce) is null)
+            Enqueue(ended);
+        if (Count > capacity)
+            forgotten.Add(Dequeue().Serial);
     }
 
     /// <summary>Drops the oldest transactions as long as they have expired, but keeps at least the given number.</summary>
-    public void Expire(int least, Predicate<T> hasExpired)
+    /// <remarks>An outcome from the far future would block all later ones. Dropping it early is safe.</remarks>
+    public void Expire(int least, TimeSpan wallClock, TimeSpan retention)
     {
-        while (_order.Count > least && hasExpired(_order.Peek()))
-            DropOldest();
+        while (Count > least && (wallClock - Oldest!.At).Duration() > retention)
+            forgotten.Add(Dequeue().Serial);
     }
 
-    /// <summary>Releases the unused capacity.</summary>
-    public void TrimExcess()
+    protected override TransactionId KeyOf(TransactionResult item) => item.Id;
+
+    protected override void Write(TransactionResult item, BinaryWriter writer)
     {
-        _byKey.TrimExcess();
-        _order.TrimExcess();
+        writer.Write(item.Id.Value);
+        writer.Write(item.Nonce);
+        writer.Write(item.Serial.Coordinator.Value);
+        writer.Write(item.Serial.Value);
+        writer.Write((byte)item.Decision);
+        writer.WriteOptional(item.Reason);
+        writer.Write(item.At.Ticks);
     }
 
-    private void DropOldest()
+    protected override TransactionResult Read(BinaryReader reader) => new(new TransactionId(reader.ReadString()), reader.ReadInt64(),
+        new SerialNumber(new NodeId(reader.ReadString()), reader.ReadInt64()), (Decision)reader.ReadByte(), reader.ReadOptional())
     {
-        var oldest = _order.Dequeue();
-        forgotten.Add(oldest.Serial);
-        if (_byKey[oldest.Key] is { Count: > 1 } sameKey)
-            sameKey.RemoveAt(0);
-        else
-            _byKey.Remove(oldest.Key);
-    }
+        At = new TimeSpan(reader.ReadInt64()),
+    };
+
+    private static TransactionResult? WithNonce(IEnumerable<TransactionResult> found, long nonce) =>
+        found.FirstOrDefault(ended => ended.Nonce == nonce);
 }

@@ -7,12 +7,9 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// <param name="Decision">The decision.</param>
 /// <param name="Reason">Why it was aborted.</param>
 internal sealed record TransactionResult(TransactionId Id, long Nonce, SerialNumber Serial, Decision Decision, string? Reason = null)
-    : IPastTransaction<TransactionId>
 {
     /// <summary>When a participant learned the outcome, on its wall clock; zero at a voter.</summary>
     public TimeSpan At { get; init; }
-
-    TransactionId IPastTransaction<TransactionId>.Key => Id;
 
     /// <summary>The result of a transaction.</summary>
     public static TransactionResult Of(Transaction transaction, Decision decision, string? reason = null) =>

@@ -142,6 +142,79 @@ public sealed class ReceiptsSpec
         Assert.Equal(AbortCause.Repeated, Attempt(entity, 0, Hour));
     }
 
+    [Fact]
+    public void A_full_process_should_refuse_new_calls_and_forget_no_id()
+    {
+        var use = 0.0;
+        var entity = new ParticipantRole("p1", Settings, isOneJournal: true) { ShareMemory = _ => use };
+        for (var key = 0u; key < 1000; key++)
+            Attempt(entity, key, TimeSpan.Zero);
+
+        use = 1;
+        Assert.Equal(AbortCause.Overloaded, Attempt(entity, 1000, 2 * Settings.Patience));
+        Assert.Equal(AbortCause.Overloaded, Attempt(entity, 1001, 2 * Settings.Patience, isRepeatable: false));
+        Assert.Equal(Settings.MinOutcomes, entity.OutcomeCount);
+        Assert.Equal(AbortCause.Repeated, Attempt(entity, 0, Hour));
+
+        use = 0.9;
+        Assert.Equal(AbortCause.None, Attempt(entity, 1000, Hour));
+    }
+
+    [Fact]
+    public void An_entity_should_report_the_memory_of_its_ids_and_release_it_as_they_expire()
+    {
+        var bytes = 0L;
+        var entity = new ParticipantRole("p1", Settings with { MinReceiptBytes = 0 }, isOneJournal: true)
+        {
+            ShareMemory = reported => (bytes = reported) * 0,
+        };
+        for (var key = 0u; key < 5000; key++)
+            Attempt(entity, key, TimeSpan.Zero);
+        Assert.InRange(bytes / 5000, 96, 160);
+
+        Attempt(entity, 5000, Hour);
+        Assert.InRange(bytes / 5000, 32, 48);
+    }
+
+    [Fact]
+    public void A_receipt_from_a_clock_that_was_far_ahead_should_not_keep_later_ones()
+    {
+        var receipts = new Receipts(Small);
+        receipts.Add(ReceiptOf(1) with { At = 7 * Day });
+        receipts.Add(ReceiptOf(2));
+
+        receipts.ExpireExcess(Hour);
+
+        Assert.Equal(1u, Assert.Single(receipts.Items).Key);
+    }
+
+    [Fact]
+    public void A_queue_of_receipts_should_behave_like_a_list_while_it_grows_and_shrinks()
+    {
+        var (queue, expected, random) = (new ReceiptQueue(), new List<Receipt>(), new Random(1));
+        for (var step = 0; step < 20_000; step++)
+        {
+            var key = new UInt128(ulong.MaxValue, (ulong)random.Next(300));
+            Assert.Equal(expected.FindLast(receipt => receipt.Key == key), queue.Find(key));
+            if (expected.Count > 0 && random.Next(10) < (step / 1000 % 2 == 0 ? 3 : 8))
+            {
+                Assert.Equal(expected[0], queue.Dequeue());
+                expected.RemoveAt(0);
+                continue;
+            }
+
+            var result = random.Next(2) == 0 ? null : new Operation(-step, "語", Value.Of(new string('x', random.Next(1000))));
+            expected.Add(new Receipt(key, ulong.MaxValue, step % 2 == 0, new TimeSpan(step), result, step % 3 == 0 ? "" : null)
+            {
+                HasShortLivedResult = step % 5 == 0,
+            });
+            queue.Enqueue(expected[^1]);
+            if (step % 100 == 0)
+                Assert.Equal(expected, queue.Items);
+            Assert.Equal(expected.Sum(receipt => receipt.Size), queue.Bytes);
+        }
+    }
+
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]

@@ -37,14 +37,14 @@ internal sealed class Expiry(BranchTable table, RequestHistory history, CommitSe
     /// <summary>Runs after each message. An idle entity gets no ticks, so it sets a reminder as long as something can expire.</summary>
     public void Expire(TimeSpan now, Effects effects)
     {
-        // An outcome from the far future would block all later ones. Dropping it early is safe.
-        var wallClock = now + history.WallClockOffset;
-        table.Expire(settings.MinOutcomes, outcome => (wallClock - outcome.At).Duration() > settings.OutcomeRetention);
+        // Outcomes give way to receipts when memory is short: without them, only a very late transaction is aborted.
+        var retention = history.MeasureMemory() < 0.5 ? settings.OutcomeRetention : settings.Patience;
+        table.Expire(settings.MinOutcomes, now + history.WallClockOffset, retention);
         history.Expire(now);
         if (_isScheduled || (table.OutcomeCount <= settings.MinOutcomes && !history.CanShrink))
             return;
         _isScheduled = true;
-        effects.Remind(settings.OutcomeRetention, new ExpiryDue());
+        effects.Remind(retention, new ExpiryDue());
     }
 
     /// <summary>Also releases the unused capacity, which is too slow for each message. Runs at the start, and for the reminder.</summary>
@@ -52,7 +52,6 @@ internal sealed class Expiry(BranchTable table, RequestHistory history, CommitSe
     {
         _isScheduled = false;
         Expire(now, effects);
-        table.TrimExcess();
         history.TrimExcess();
     }
 }

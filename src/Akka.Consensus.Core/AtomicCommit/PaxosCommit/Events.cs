@@ -10,11 +10,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// <param name="Serial">The transaction's serial number.</param>
 /// <param name="Decision">The outcome; null if no node knows it any more.</param>
 /// <param name="Reason">The reason for an abort.</param>
-internal sealed record VotesEnded(string Name, SerialNumber Serial, Decision? Decision, string? Reason) : ICleanup, IPastTransaction<string>
-{
-    string IPastTransaction<string>.Key => Name;
-    long IPastTransaction<string>.Nonce => 0;
-}
+internal sealed record VotesEnded(string Name, SerialNumber Serial, Decision? Decision, string? Reason) : ICleanup;
 
 /// <summary>An acceptor has accepted votes of one transaction.</summary>
 internal sealed record VotesAccepted(Transaction Transaction, Ballot Ballot, IReadOnlyList<Proposal> Proposals)

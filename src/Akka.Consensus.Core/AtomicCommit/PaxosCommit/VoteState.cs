@@ -8,9 +8,11 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// </summary>
 internal class VoteState : AcceptorState
 {
-    private readonly SortedDictionary<string, Transaction> _open = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Transaction> _open = [];
     private readonly ForgottenSerials _forgotten;
-    private readonly RecentOutcomes<string, VotesEnded> _ended;
+
+    // The name of the instances stands for the id and the nonce.
+    private readonly RecentOutcomes _ended;
     private readonly Dictionary<string, YesVotes> _stacked = [];
     private readonly List<Transaction> _toDrop = [];
     private bool _hasWritten;
@@ -20,11 +22,11 @@ internal class VoteState : AcceptorState
         : base((int)Math.Min(MinGarbage, 8L * settings.MaxOutcomes))
     {
         _forgotten = new ForgottenSerials();
-        _ended = new RecentOutcomes<string, VotesEnded>(settings.MaxOutcomes, _forgotten);
+        _ended = new RecentOutcomes(settings.MaxOutcomes, _forgotten);
     }
 
     /// <summary>The transactions with stored promises or votes.</summary>
-    public IReadOnlyCollection<Transaction> Open => _open.Values;
+    public IReadOnlyCollection<Transaction> Open => [.. _open.Values.OrderBy(VoteValue.NameOf, StringComparer.Ordinal)];
 
     /// <summary>The transactions that wait for <see cref="DropEnded"/>.</summary>
     public IReadOnlyList<Transaction> ToDrop => _toDrop;
@@ -45,7 +47,8 @@ internal class VoteState : AcceptorState
         || VoteValue.InstancesOf(transaction).Any(instance => PromisedIn(instance) > Ballot.Zero || AcceptedIn(instance) is not null);
 
     /// <summary>The outcome of the transaction with this instance name; null if it has not ended, or has been forgotten.</summary>
-    public VotesEnded? Ended(string name) => _ended.Find(name);
+    public VotesEnded? Ended(string name) =>
+        _ended.Find(new TransactionId(name)) is { } ended ? new(name, ended.Serial, ended.Decision, ended.Reason) : null;
 
     /// <summary>Whether an unknown transaction may have ended and been forgotten.</summary>
     public virtual bool MayHaveForgotten(Transaction transaction) => _forgotten.MayInclude(transaction.SerialNumber);
@@ -169,8 +172,8 @@ internal class VoteState : AcceptorState
 
     protected override ICheckpoint NewCheckpoint(IReadOnlyList<InstanceState> instances)
     {
-        var outcomes = _ended.Items.Select(ended => ended with { Reason = Abort.ForCheckpoint(ended.Reason) });
-        return new VotesCheckpoint(instances, [.. _open.Values], [.. outcomes], _forgotten.Items) { Stacked = [.. _stacked.Values] };
+        var outcomes = _ended.Items.Select(end => new VotesEnded(end.Id.Value, end.Serial, end.Decision, Abort.ForCheckpoint(end.Reason)));
+        return new VotesCheckpoint(instances, [.. Open], [.. outcomes], _forgotten.Items) { Stacked = [.. _stacked.Values] };
     }
 
     /// <summary>Whether votes do not count yet.</summary>
@@ -243,7 +246,7 @@ internal class VoteState : AcceptorState
             return;
         }
 
-        _ended.Add(ended);
+        _ended.Add(new TransactionResult(new TransactionId(ended.Name), Nonce: 0, ended.Serial, decision, ended.Reason));
         if (ConsequencesOf(ended.Name, decision) is { } consequences)
             Apply(consequences);
     }

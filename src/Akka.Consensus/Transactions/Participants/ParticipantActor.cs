@@ -45,6 +45,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         Role = new ParticipantRole(Wiring.Name, Wiring.Settings.Commit, isOneJournal)
         {
             StableName = Wiring.StableName,
+            ShareMemory = Wiring.ShareMemory,
             WallClockOffset = RequestTags.WallClock - Clock.Now,
         };
         Reports = new ParticipantReports(Context, this, Role, _log);

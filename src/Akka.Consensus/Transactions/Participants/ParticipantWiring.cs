@@ -12,10 +12,15 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Connects a participant with the system: its name, its way to the other roles, and the application's serializers.</summary>
 internal sealed class ParticipantWiring
 {
+    // The other half is for the application, and for the garbage collector's work.
+    private static readonly double RoomForIds = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2.0;
+    private static long _bytesOfProcess;
+
     private readonly Consensus _consensus;
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _self;
     private bool _isListed;
+    private long _bytes;
 
     public ParticipantWiring(IActorContext context)
     {
@@ -64,17 +69,22 @@ internal sealed class ParticipantWiring
         if (_consensus.Peers.Frames.TryAdd(name, to, message))
             return;
         var hasRelay = !_consensus.Transactions.IsNobody();
-        var packet = new Packet(new RoleAddress(Role.Participant, name), message) { HasRelay = hasRelay }.Local().For(to);
+        var packet = new Packet(new RoleAddress(Role.Participant, name), message, to) { HasRelay = hasRelay };
         if (to.Role == Role.Participant)
             _consensus.Peers.Participants.Send(to.Name, packet, _self);
         else
             _consensus.Peers.Find(to)?.Tell(packet, _self);
     }
 
+    /// <inheritdoc cref="ParticipantRole.ShareMemory"/>
+    public double ShareMemory(long bytes) =>
+        Interlocked.Add(ref _bytesOfProcess, bytes - Interlocked.Exchange(ref _bytes, bytes)) / RoomForIds;
+
     /// <summary>The participant stops or restarts.</summary>
     public void Leave()
     {
         Active.Forget(Name);
+        ShareMemory(0);
         if (_isListed)
             _consensus.Peers.Participants.Running.TryRemove(new(StableName ?? Name, _self));
     }

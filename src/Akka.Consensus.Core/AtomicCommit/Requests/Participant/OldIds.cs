@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Akka.Consensus.Core.AtomicCommit.Requests;
@@ -48,6 +49,9 @@ internal sealed class OldIds(CommitSettings settings)
 
     public int Count { get; private set; }
 
+    /// <summary>The bytes that it takes in memory. Only the last block has unused capacity.</summary>
+    public long Footprint => _blocks is [.., var last] ? (long)Unsafe.SizeOf<OldId>() * (Count - last.Count + last.Capacity) : 0;
+
     /// <summary>The time of the newest id that was dropped, for whatever reason; null if none was.</summary>
     public TimeSpan? ForgottenUpTo { get; private set; }
 
@@ -70,6 +74,8 @@ internal sealed class OldIds(CommitSettings settings)
         // A replay can meet an id again that had expired in between. In a later block, it hides the earlier one.
         if (_blocks is not [.., var last] || last.Count >= _blockSize || last.IndexOf(id.Key) >= 0)
             _blocks.Add(last = new Block([]) { Newest = id.At });
+        if (last.Count == last.Capacity)
+            last.Capacity = Math.Min(_blockSize, last.Count + (last.Count / 2) + 4);
         last.Insert(~last.IndexOf(id.Key), id);
         last.Newest = id.At > last.Newest ? id.At : last.Newest;
         Count++;

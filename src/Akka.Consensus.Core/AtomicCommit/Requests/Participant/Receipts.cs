@@ -29,20 +29,17 @@ internal class Receipts(CommitSettings settings)
     private const int MinUnrepeatableBytes = 1024 * 1024;
     private const int MaxShortLivedBytes = 1024 * 1024;
 
-    private readonly Dictionary<UInt128, Receipt> _byKey = [];
-    private readonly Pool _repeatable = new();
-    private readonly Pool _others = new();
-    private readonly Pool _shortLived = new();
+    private readonly ReceiptQueue _repeatable = new();
+    private readonly ReceiptQueue _others = new();
+    private readonly ReceiptQueue _shortLived = new();
     private readonly OldIds _oldRepeatable = new(settings);
     private readonly OldIds _oldOthers = new(settings);
 
-    // Ordered by time, so that a receipt from a clock that was far ahead does not keep all later ones.
-    private sealed class Pool : PriorityQueue<Receipt, TimeSpan>
-    {
-        public long Bytes { get; set; }
-    }
+    public int Count => _repeatable.Count + _others.Count + _shortLived.Count;
 
-    public int Count => _byKey.Count;
+    /// <summary>The bytes that it takes in memory.</summary>
+    public long Footprint =>
+        _repeatable.Footprint + _others.Footprint + _shortLived.Footprint + _oldRepeatable.Footprint + _oldOthers.Footprint;
 
     /// <summary>The size in a snapshot, in receipts; 0 only if no id is remembered.</summary>
     public int Weight => WeightOf(Count, OldCount);
@@ -54,17 +51,20 @@ internal class Receipts(CommitSettings settings)
 
     private TimeSpan? ForgottenUpTo => new[] { _oldRepeatable.ForgottenUpTo, _oldOthers.ForgottenUpTo }.Max();
 
-    private Pool[] Pools => [_repeatable, _others, _shortLived];
+    private ReceiptQueue[] Pools => [_repeatable, _others, _shortLived];
+
+    // A queue is one array.
+    private long MaxBytes => Math.Min(settings.MaxReceiptBytes, 1 << 30);
 
     private long MinBytes => Math.Min(settings.MinReceiptBytes, settings.MaxReceiptBytes / 2);
 
-    public IEnumerable<Receipt> Items => Pools.SelectMany(pool => pool.UnorderedItems).Select(item => item.Element).Where(IsCurrent);
+    public IEnumerable<Receipt> Items => Pools.SelectMany(pool => pool.Items).Where(IsCurrent);
 
     /// <inheritdoc cref="Weight"/>
     public static int WeightOf(ParticipantCheckpoint kept) =>
         WeightOf(kept.Receipts.Count, kept.OldIds.Concat(kept.OldGeneratedIds).Sum(block => block.Length));
 
-    public Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key)
+    public Receipt? Find(UInt128 key) => FindRecent(key)
         ?? _oldRepeatable.Find(key)?.ToReceipt(isRepeatable: true) ?? _oldOthers.Find(key)?.ToReceipt(isRepeatable: false);
 
     /// <summary>Whether it has every id that is younger than <see cref="CommitSettings.OldIdRetention"/>.</summary>
@@ -76,7 +76,7 @@ internal class Receipts(CommitSettings settings)
     public bool HasRoom(TimeSpan wallClock)
     {
         Expire(wallClock);
-        return _repeatable.Bytes < settings.MaxReceiptBytes;
+        return _repeatable.Bytes < MaxBytes;
     }
 
     public void Add(Receipt receipt)
@@ -106,14 +106,8 @@ internal class Receipts(CommitSettings settings)
     {
         _oldRepeatable.Restore(kept.OldIds, kept.IdsForgottenUpTo, clockStep);
         _oldOthers.Restore(kept.OldGeneratedIds, kept.IdsForgottenUpTo, clockStep);
-        _byKey.Clear();
-        foreach (var pool in Pools)
-        {
-            pool.Clear();
-            pool.Bytes = 0;
-        }
-
-        foreach (var receipt in kept.Receipts)
+        Array.ForEach(Pools, pool => pool.Clear());
+        foreach (var receipt in kept.Receipts.OrderBy(receipt => receipt.At))
             Restore(receipt with { At = receipt.At + clockStep });
     }
 
@@ -126,30 +120,19 @@ internal class Receipts(CommitSettings settings)
         ExpireOldIds(wallClock);
     }
 
-    public void TrimExcess()
-    {
-        _byKey.TrimExcess();
-        Array.ForEach(Pools, pool => pool.TrimExcess());
-    }
-
     protected virtual bool HasExpired(Receipt receipt, TimeSpan wallClock) => wallClock - receipt.At > settings.IdRetention;
 
     // An old id takes about half the bytes of a receipt.
     private static int WeightOf(int receipts, int oldIds) => receipts + ((oldIds + 1) / 2);
 
-    private void Restore(Receipt receipt)
-    {
-        var pool = receipt.IsRepeatable ? _repeatable : receipt.HasShortLivedResult ? _shortLived : _others;
-        _byKey[receipt.Key] = receipt;
-        pool.Enqueue(receipt, receipt.At);
-        pool.Bytes += receipt.Size;
-    }
+    private void Restore(Receipt receipt) =>
+        (receipt.IsRepeatable ? _repeatable : receipt.HasShortLivedResult ? _shortLived : _others).Enqueue(receipt);
 
     private void Expire(TimeSpan wallClock)
     {
         DropExpired(_repeatable, wallClock);
         DropShortLivedResults(wallClock);
-        var room = Math.Max(MinUnrepeatableBytes, settings.MaxReceiptBytes - _repeatable.Bytes);
+        var room = Math.Max(MinUnrepeatableBytes, MaxBytes - _repeatable.Bytes);
         while (IsOver(_others, room, wallClock))
             RetireOldest(_others);
         ExpireOldIds(wallClock);
@@ -172,29 +155,40 @@ internal class Receipts(CommitSettings settings)
         }
     }
 
-    private bool IsOver(Pool pool, long limit, TimeSpan wallClock) =>
-        pool.Bytes > limit || (pool.Count > 0 && HasExpired(pool.Peek(), wallClock));
+    private bool IsOver(ReceiptQueue pool, long limit, TimeSpan wallClock) =>
+        pool.Bytes > limit || HasOldestExpired(pool, wallClock);
 
-    private void DropExpired(Pool pool, TimeSpan wallClock)
+    private bool HasOldestExpired(ReceiptQueue pool, TimeSpan wallClock)
     {
-        while (pool.Bytes > MinBytes && HasExpired(pool.Peek(), wallClock))
+        // A receipt from a clock that was far ahead must not keep all later ones.
+        if (pool.Oldest?.At - wallClock > settings.IdRetention && DropOldest(pool) is { } early)
+            pool.Enqueue(early);
+        return pool.Oldest is { } oldest && HasExpired(oldest, wallClock);
+    }
+
+    private void DropExpired(ReceiptQueue pool, TimeSpan wallClock)
+    {
+        while (pool.Bytes > MinBytes && HasOldestExpired(pool, wallClock))
             RetireOldest(pool);
     }
 
-    private void RetireOldest(Pool pool)
+    private void RetireOldest(ReceiptQueue pool)
     {
         if (DropOldest(pool) is { } receipt)
             (receipt.IsRepeatable ? _oldRepeatable : _oldOthers).Add(OldId.Of(receipt));
     }
 
     /// <returns>Null if a later receipt had replaced it.</returns>
-    private Receipt? DropOldest(Pool pool)
+    private Receipt? DropOldest(ReceiptQueue pool)
     {
-        var oldest = pool.Dequeue();
-        pool.Bytes -= oldest.Size;
-        return IsCurrent(oldest) && _byKey.Remove(oldest.Key) ? oldest : null;
+        var isCurrent = IsCurrent(pool.Oldest!);
+        return pool.Dequeue() is var oldest && isCurrent ? oldest : null;
     }
 
     // A replay can meet an id again that had expired in between.
-    private bool IsCurrent(Receipt receipt) => ReferenceEquals(_byKey.GetValueOrDefault(receipt.Key), receipt);
+    private bool IsCurrent(Receipt receipt) => FindRecent(receipt.Key) == receipt;
+
+    private Receipt? FindRecent(UInt128 key) => Later(_repeatable.Find(key), Later(_others.Find(key), _shortLived.Find(key)));
+
+    private static Receipt? Later(Receipt? one, Receipt? other) => one is null || other?.At > one.At ? other : one;
 }

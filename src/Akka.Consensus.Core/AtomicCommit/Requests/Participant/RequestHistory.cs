@@ -36,6 +36,12 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
         _barriers.Expire(now + WallClockOffset);
         if (_barriers.MissingFrom(request) is { } token)
             return (AbortCause.Conflict, "another call with its id was aborted", token);
+        if (MeasureMemory() >= 1)
+        {
+            return (AbortCause.Overloaded, "The participant's process has no room to remember another id, because ids take half of its "
+                + "memory. Try again later, give the process more memory, or spread the participants over more processes.", 0);
+        }
+
         if (!request.IsRepeatable || Receipts.HasRoom(now + WallClockOffset))
             return null;
         return (AbortCause.Overloaded, "The participant has no room to remember another id. Try again later, "
@@ -70,11 +76,10 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
         _barriers.Expire(now + WallClockOffset);
     }
 
-    public void TrimExcess()
-    {
-        Receipts.TrimExcess();
-        _barriers.TrimExcess();
-    }
+    public void TrimExcess() => _barriers.TrimExcess();
+
+    /// <inheritdoc cref="ParticipantRole.ShareMemory"/>
+    public double MeasureMemory() => role.ShareMemory(role.Footprint);
 
     public ParticipantCheckpoint AddTo(ParticipantCheckpoint kept) => Receipts.AddTo(kept) with { Barriers = _barriers.Items };
 
