@@ -12,6 +12,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 {
     private readonly SortedSet<string> _unacknowledged = new(StringComparer.Ordinal);
     private readonly VoteDetail?[] _details = new VoteDetail?[transaction.Participants.Length];
+    private readonly bool[] _holdsReads = new bool[transaction.Participants.Length];
 
     // For each participant that has said Preparing: since when it owes the response to a later prepare; null if it owes none.
     private readonly Dictionary<string, TimeSpan?> _silentSince = [];
@@ -73,8 +74,11 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>The participants that remember a commit until all have acknowledged it.</summary>
     protected virtual IEnumerable<string> Committers => transaction.Participants;
 
-    /// <summary>Whether the client's answer need not wait for the acknowledgements.</summary>
-    protected virtual bool AnswersEarly => false;
+    /// <summary>
+    /// Whether the client's answer need not wait for the acknowledgements. Nothing keeps a reader from an external resource. And a client
+    /// whose transactions do not wait for keys needs them to be free for its next one.
+    /// </summary>
+    private bool AnswersEarly => Decision == AtomicCommit.Decision.Commit && Request is not null && !_holdsReads.Contains(false);
 
     /// <summary>The participant whose vote aborts the transaction.</summary>
     protected string? Objector { private get; set; }
@@ -192,6 +196,8 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
                 _silentSince[from.Name] = null;
             if (message is Voted { Detail: { } detail })
                 AddDetail(detail);
+            if (message is Voted vote && transaction.Participants.IndexOf(from.Name) is >= 0 and var index)
+                _holdsReads[index] = vote.HoldsReads;
             if (message is Voted { Vote: Vote.No })
                 Objector = from.Name;
             ReceiveUndecided(now, from, message, effects);

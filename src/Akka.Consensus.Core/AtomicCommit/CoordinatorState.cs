@@ -18,7 +18,6 @@ internal class CoordinatorState
     private readonly RecentOutcomes _ended;
     private readonly RoundsOfCoordinators _rounds;
     private int _rows;
-    private long _recoveredRound;
 
     /// <summary>Creates an empty state.</summary>
     public CoordinatorState(NodeId self, CommitSettings settings)
@@ -85,11 +84,7 @@ internal class CoordinatorState
             Restore(kept);
         else
             Apply(stored);
-        _recoveredRound = _rounds.LastReserved;
     }
-
-    /// <summary>Whether a former incarnation may have begun the transaction, and answered its client.</summary>
-    public bool MayPrecedeRestart(Transaction transaction) => transaction.Serial <= _recoveredRound;
 
     /// <summary>
     /// The next ballot, higher than <paramref name="seen"/>. Send messages that contain it only when its reservation is durable.

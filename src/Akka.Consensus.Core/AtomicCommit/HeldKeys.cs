@@ -22,8 +22,9 @@ internal class HeldKeys
         _holders.TryGetValue(key, out var holders) ? mayShare ? holders.Where(h => !h.Value).Select(h => h.Key) : holders.Keys : [];
 
     /// <summary>Names the first of these keys that is held; null if none is.</summary>
-    public string? DescribeConflict(IEnumerable<string> keys, bool mayShare) =>
-        keys.SelectMany(key => HoldersOf(key, mayShare), (key, holder) => $"{key} is held by transaction {holder}").FirstOrDefault();
+    public string? DescribeConflict(IEnumerable<string> keys, bool mayShare, Func<TransactionId, bool>? counts = null) => keys
+        .SelectMany(key => HoldersOf(key, mayShare).Where(counts ?? (_ => true)), (key, holder) => $"{key} is held by transaction {holder}")
+        .FirstOrDefault();
 
     /// <summary>Records that a transaction holds keys.</summary>
     /// <param name="id">The transaction.</param>

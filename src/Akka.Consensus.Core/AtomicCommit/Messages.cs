@@ -194,6 +194,5 @@ internal sealed record NeverBegun(Transaction Transaction) : ITransactionMessage
 
 /// <summary>The sender does not know the decision yet.</summary>
 /// <param name="Id">The transaction.</param>
-/// <param name="LetsReadsPass">Whether no client has had an early answer, and none will get one.</param>
 /// <param name="HasVotesAbove">Whether an abort would also abort stacked votes, which other participants may have committed.</param>
-internal sealed record Waiting(TransactionId Id, bool LetsReadsPass = false, bool HasVotesAbove = false) : IMessage;
+internal sealed record Waiting(TransactionId Id, bool HasVotesAbove = false) : IMessage;

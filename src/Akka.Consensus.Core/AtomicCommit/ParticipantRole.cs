@@ -178,6 +178,18 @@ internal class ParticipantRole : IRole
             case ExpiryDue:
                 _expiry?.Shrink(now, effects);
                 break;
+            case VoteCast cast:
+                Answer(now, cast.Id, cast.Vote, cast.Reason, effects, holdsReads: false, cast.Result);
+                break;
+            case VoteDenied denied:
+                Reject(now, denied.Id, denied.Cause, denied.Reason, effects, denied.Value);
+                break;
+            case DecisionApplied applied:
+                Finish(applied.Id, effects);
+                break;
+            case WallClockChanged changed:
+                _history.ObserveWallClock(changed.Offset, effects);
+                break;
             case ReceiptQuery query:
                 _history.OnQuery(now, from, query, effects);
                 break;
@@ -203,9 +215,6 @@ internal class ParticipantRole : IRole
         _table.EraseResults();
         Receipts.EraseResults();
     }
-
-    /// <summary>Follows a correction of the wall clock. Receipts keep their age, so that none expires early.</summary>
-    public void ObserveWallClock(TimeSpan offset, Effects effects) => _history.ObserveWallClock(offset, effects);
 
     /// <inheritdoc cref="AttemptScheduler.TryAcquire"/>
     public bool TryAcquire(TimeSpan now, TransactionId id, IReadOnlyList<string> keys, bool isWrite, Effects effects) =>

@@ -85,12 +85,7 @@ internal static class TransactionMapping
             NeedDecision need => new() { NeedDecision = Encode(need.Transaction) },
             Unknown unknown => new() { Unknown = Encode(unknown.Transaction) },
             NeverBegun never => new() { NeverBegun = Encode(never.Transaction) },
-            Waiting waiting => new()
-            {
-                Waiting = waiting.Id.Value,
-                LetsReadsPass = waiting.LetsReadsPass,
-                HasVotesAbove = waiting.HasVotesAbove,
-            },
+            Waiting waiting => new() { Waiting = waiting.Id.Value, HasVotesAbove = waiting.HasVotesAbove },
             ProposeVote vote => new() { ProposeVote = Write(vote.Transaction, vote.Vote, vote.Reason, vote.Detail) },
             Collected collected => new() { Collected = Write(collected) },
             ForgetVotes forget => new() { ForgetVotes = Write(forget) },
@@ -174,7 +169,7 @@ internal static class TransactionMapping
         Body.NeedDecision => new NeedDecision(Decode(from.NeedDecision)),
         Body.Unknown => new Unknown(Decode(from.Unknown)),
         Body.NeverBegun => new NeverBegun(Decode(from.NeverBegun)),
-        Body.Waiting => new Waiting(new TransactionId(from.Waiting), from.LetsReadsPass, from.HasVotesAbove),
+        Body.Waiting => new Waiting(new TransactionId(from.Waiting), from.HasVotesAbove),
         Body.ProposeVote =>
             new ProposeVote(Decode(from.ProposeVote.Transaction), (Vote)from.ProposeVote.Vote, ReasonOf(from.ProposeVote),
                 RequestMapping.FromProto(from.ProposeVote.Detail)),

@@ -112,7 +112,7 @@ public sealed class ReceiptsSpec
         Attempt(entity, 1, TimeSpan.Zero);
         entity.Receipts.ExpireExcess(Hour);
 
-        entity.ObserveWallClock(7 * Day, new Effects());
+        entity.Receive(default, default, new WallClockChanged(7 * Day), new Effects());
 
         Attempt(entity, 2, Day);
         Assert.Equal(AbortCause.Repeated, Attempt(entity, 1, Day));

@@ -110,7 +110,7 @@ public sealed class RepeatedAttemptsSpec
     public void A_correction_of_the_wall_clock_should_expire_no_id(bool isRestarted)
     {
         Commit(Tag);
-        _role.ObserveWallClock(TimeSpan.FromHours(1), _effects);
+        _role.Receive(default, default, new WallClockChanged(TimeSpan.FromHours(1)), _effects);
         Commit(Tag with { Key = 2 });
         if (isRestarted)
             Restart(isFromCheckpoint: false, TimeSpan.FromHours(1));

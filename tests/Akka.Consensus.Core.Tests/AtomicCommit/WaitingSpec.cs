@@ -104,7 +104,7 @@ public sealed class WaitingSpec
         for (var i = 0; i < 60; i++)
         {
             Write(shop, "p1", "p2");
-            entity.Commands.Submit(new($"command-{i}", new Access("B"), Start: 0));
+            entity.Commands.Submit(new EntityCommands.Command($"command-{i}", new Access("B"), Start: 0));
         }
 
         // Stacked votes share a turn.

@@ -15,9 +15,6 @@ internal enum Excuse
     /// <summary>A3: a correct copy is flagged because a majority of the voters is wrong, or is in dispute because a voter is.</summary>
     WrongVotersOutvoteACopy,
 
-    /// <summary>T10: a read has waited for two seconds, and the coordinator of an undecided vote has not responded.</summary>
-    ReadHasWaitedInVain,
-
     /// <summary>A5: a node is outdated because an operator gave it older code than it had.</summary>
     CodeWasRolledBack,
 

@@ -1,6 +1,8 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
+using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Xunit;
 
@@ -9,26 +11,35 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>An entity begins nothing that could give a wrong result, and says how to repair that.</summary>
 public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
 {
-    [Theory]
-    [InlineData(false, 1000, "with turn.Persist")]
-    [InlineData(true, 1000, "with turn.Persist")]
-    [InlineData(false, long.MaxValue, "ApplyFormerEvent threw OverflowException")]
-    public async Task An_event_of_Persist_that_the_state_lacks_should_end_all_new_work(bool isAsync, long amount, string remedy)
+    [Fact]
+    public void Each_Persist_of_Akka_should_be_a_compile_error_in_an_entity()
     {
+        var hidden = typeof(TransactionalActor<long>).GetMethods().Where(m => m.GetCustomAttribute<ObsoleteAttribute>()?.IsError == true);
+
+        Assert.Equal(NamesOf(typeof(Eventsourced).GetMethods()), NamesOf(hidden));
+
+        static List<string> NamesOf(IEnumerable<MethodInfo> methods) =>
+            [.. methods.Where(m => m.IsGenericMethod && m.Name.StartsWith("Persist", StringComparison.Ordinal)).Select(m => m.Name)
+                .Distinct().Order()];
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_Persist_through_the_base_class_should_end_all_new_work(bool isAsync)
+    {
+        const string remedy = "Call turn.Persist";
         await RestartAsync<ConvertedCounter>();
         await (await PrepareAsync("a", 100))(Vote.Yes);
-        await RunAsync(counter => counter.Persist(new PayIn("", 0), counter.Reply));
-        var decide = await PrepareAsync("b", 20);
 
         await RunAsync(counter =>
         {
             if (isAsync)
-                counter.PersistAsync(new PayIn("", amount), counter.Reply);
+                ((Eventsourced)counter).PersistAsync(new PayIn("", 1000), counter.Reply);
             else
-                counter.Persist(new PayIn("", amount), counter.Reply);
+                ((Eventsourced)counter).Persist(new PayIn("", 1000), counter.Reply);
         });
 
-        await decide(Vote.Yes);
         await AssertRefusesAsync(remedy);
         Assert.Matches(remedy, (await Assert.ThrowsAsync<InvalidOperationException>(() => Actor.Ask<long>("next", Patience))).Message);
         Assert.Matches(remedy, Problem);
@@ -42,12 +53,14 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
         Action<ConvertedCounter, IActorContext> payOut = (counter, _) =>
         {
             if (counter.Value >= 100)
-                counter.Persist(new PayIn("", -100), _ => { });
+                ((Eventsourced)counter).Persist(new PayIn("", -100), _ => { });
         };
 
         for (var i = 0; i < 3; i++)
             Actor.Tell(payOut);
 
+        await Assert.ThrowsAsync<InvalidOperationException>(BalanceAsync);
+        await RestartAsync<ConvertedCounter>();
         Assert.Equal((0, 2), (await BalanceAsync(), Node.CountEvents(Id)));
     }
 
@@ -69,7 +82,7 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
 
         await RunAsync(counter =>
         {
-            counter.PersistAsync(new PayIn("", 1000), _ => { });
+            ((Eventsourced)counter).PersistAsync(new PayIn("", 1000), _ => { });
             counter.Change(1, () => counter.Reply("changed"));
             counter.SaveSnapshot("own");
         });
@@ -118,20 +131,13 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
     }
 
     [Fact]
-    public async Task An_entity_with_tagged_commands_should_vote_only_if_it_has_chosen_the_tags_of_transactions()
+    public async Task A_tagged_event_of_a_command_should_not_stop_transactions()
     {
-        await RestartAsync<Tagging>();
-        await StoreTaggedAsync();
-        await RestartAsync<Tagging>();
-        await AssertRefusesAsync("Override EventTags");
+        await RestartAsync<ConvertedCounter>();
 
-        await RestartAsync<Untagged>();
-        await StoreTaggedAsync();
+        await RunAsync(counter => counter.Command(turn => turn.Persist(new Tagged(new PayIn("", 1), ["paid"]), _ => counter.Reply("done"))));
 
         Assert.IsType<Committed>(await Node.CommitAsync((Actor, new Move("a", 1))));
-
-        Task StoreTaggedAsync() =>
-            RunAsync(counter => counter.Command(turn => turn.Persist(new Tagged(new PayIn("", 1), ["paid"]), _ => counter.Reply("done"))));
     }
 
     [Fact]
@@ -160,15 +166,8 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
         protected override bool SupportsFormerClass => true;
     }
 
-    private sealed class Tagging(string id) : ConvertedCounter(id);
-
     private sealed class Forwarding(string id) : ConvertedCounter(id)
     {
         protected override long ApplyFormerEvent(long state, object formerEvent) => Ignore(state, formerEvent);
-    }
-
-    private sealed class Untagged(string id) : ConvertedCounter(id)
-    {
-        protected override IReadOnlyCollection<string> EventTags => [];
     }
 }

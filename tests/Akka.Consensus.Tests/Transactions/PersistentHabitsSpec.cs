@@ -164,10 +164,10 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
     {
         await StartAsync(Sum);
 
-        Run((entity, _) => entity.Persist("opened", _ => { }));
+        Run((entity, _) => ((Eventsourced)entity).Persist("opened", _ => { }));
 
         await AssertShowsNoStateAsync();
-        Assert.Matches("Override ApplyFormerEvent", Problem);
+        Assert.Matches("Call turn.Persist", Problem);
         await StartAsync(Sum);
         Assert.Matches("Override ApplyFormerEvent", await ChangeAsync(2));
         await AssertHealthyAsync(Sum with { Former = (sum, _) => sum }, 0);

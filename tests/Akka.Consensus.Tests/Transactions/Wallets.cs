@@ -133,7 +133,7 @@ internal sealed class ConvertedWallet<T>(string id, Action<object> observe, bool
 
     public void Store(IEnumerable<Spent> events, Action stored) => _turn.PersistAll(events, _ => stored());
 
-    public void Audit(Action stored) => Persist("audited", _ => stored());
+    public void Audit(Action stored) => _turn.Persist("audited", _ => stored());
 
     public void Save() => SaveSnapshot(ReadState(purse => purse));
 

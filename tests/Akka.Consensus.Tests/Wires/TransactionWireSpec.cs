@@ -113,7 +113,6 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         new Prepare(Paxos, Operation.None, Tag) { IsBatched = true },
         new Voted(Paxos, Vote.Yes, null, Detail) { After = Paxos with { Serial = 6 }, HoldsReads = true },
         new Wound(Paxos, Timestamp: 3),
-        new Waiting(Id, LetsReadsPass: true),
         new Waiting(Id, HasVotesAbove: true),
         new StoreBatch(9, Batch),
         new BatchStored(9, ["a#1"], ["b#2"]),
@@ -228,7 +227,8 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         IMessage[] reminders =
         [
             new WoundsDue(), new ForgettingDue(), new QueriesDue(), new Core.AtomicCommit.Entities.ExpiryDue(), new FaultsFound([]),
-            new BatchDue(), new Core.AtomicCommit.Entities.ReadsDue(),
+            new BatchDue(), new Core.AtomicCommit.Entities.TurnEnded(), new VoteCast(Id, Vote.Yes, null, null),
+            new VoteDenied(Id, default, null, null), new DecisionApplied(Id), new WallClockChanged(default),
         ];
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent.Concat(reminders).ToArray()));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Stored));

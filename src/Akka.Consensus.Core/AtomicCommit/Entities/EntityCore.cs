@@ -23,6 +23,9 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     // The votes whose decisions are not in Latest. A read has no operation to apply.
     private readonly OrderedDictionary<TransactionId, Func<object>?> _undecided = [];
 
+    // The numbers of the writing votes whose outcomes are not in State.
+    private readonly OrderedDictionary<TransactionId, long> _unsettled = [];
+
     // One entry for each write, in the journal's order. A decision or a change has the state that it gives. A command's event has none,
     // because thousands of them may be pending.
     private readonly Queue<(TransactionId? Id, TState State, object? Event)> _pending = new();
@@ -35,7 +38,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
 
     public ParticipantRole Role => role;
 
-    public ReadBarrier Reads { get; init; } = new(role.Settings);
+    public VoteOwners? Owners { private get; init; }
 
     public Pace Pace => role.Pace;
 
@@ -67,23 +70,26 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     /// <summary>Whether <see cref="State"/> may be behind <see cref="Latest"/>.</summary>
     public bool IsWriting => _pending.Count > 0;
 
+    /// <summary>The number of the latest yes vote for a write. Those that were recovered count too.</summary>
+    public long LastWritingVote { get; private set; }
+
+    /// <summary>Whether <see cref="State"/> has the outcomes of all writing votes up to this number.</summary>
+    public bool HasStoredOutcomes(long lastVote) => _unsettled.Count == 0 || _unsettled.GetAt(0).Value > lastVote;
+
     public void Start(TimeSpan now, Effects effects)
     {
-        // It is not stored whether a vote has promised to hold reads.
-        foreach (var branch in role.Branches.Where(b => b is { IsInDoubt: true, Request: not null, Transaction.Acceptors.IsEmpty: false }))
-        {
-            if (code.MayHoldReads)
-                Reads.Recover(branch);
-        }
-
+        foreach (var (id, write) in _undecided)
+            AwaitOutcome(role.Find(id)!, isWrite: write is not null);
         role.Start(now, _steps);
         Drain(now, effects);
+        Owners?.RefuseRivals(now, this, effects); // beside an external resource, only the rival can undo what it has prepared
     }
 
-    public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    public virtual void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
-        Reads.Receive(now, from, message, effects);
-        if (message is not ReadsDue)
+        if (message is TurnEnded)
+            role.ResumeVotes(now, _steps);
+        else
             role.Receive(now, from, message, _steps);
         Drain(now, effects);
     }
@@ -91,13 +97,6 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     public void Tick(TimeSpan now, Effects effects)
     {
         role.Tick(now, _steps);
-        Drain(now, effects);
-    }
-
-    /// <summary>Ends the turn of the commands.</summary>
-    public void ResumeVotes(TimeSpan now, Effects effects)
-    {
-        role.ResumeVotes(now, _steps);
         Drain(now, effects);
     }
 
@@ -164,7 +163,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         if (id is not { } decided)
             return;
         role.Keys.Release(decided);
-        Reads.Remove(decided);
+        _unsettled.Remove(decided);
     }
 
     /// <summary>In recovery: continues with the state of a snapshot, or with that after another actor's event.</summary>
@@ -245,6 +244,13 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
     {
         role.Keys.Hold(id, keys, isShared: !isWrite);
         _undecided[id] = isWrite ? operation : null;
+    }
+
+    protected virtual void AwaitOutcome(Branch vote, bool isWrite)
+    {
+        vote.HoldsReads = true;
+        if (isWrite)
+            _unsettled.Add(vote.Transaction.Id, ++LastWritingVote);
     }
 
     private static List<Branch> ChainOf(Branch? top) => top is null ? [] : top.Chain ?? [top];
@@ -333,8 +339,7 @@ internal class EntityCore<TState>(ParticipantRole role, IEntityCode<TState> code
         Invariant.Require(!_undecided.ContainsKey(id), "An entity votes once in a transaction.");
         Invariant.Require(AreFree(keys, isWrite, branch.Claim?.Base), "A key has one undecided writer, only readers, or one chain.");
         Hold(id, keys, stored, isWrite);
-        if (branch.IsBatched && code.MayHoldReads)
-            Reads.Add(branch);
+        AwaitOutcome(branch, isWrite);
 
         // Reads are held too. Otherwise two transactions could each change what the other has read, and both commit (write skew).
         role.Answer(now, id, vote, reason: null, effects, holdsReads: true, result);

@@ -6,9 +6,6 @@ internal interface IEntityCode<TState>
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     bool MayInterfere { get; }
 
-    /// <summary>Whether only the entity's messages can tell when a commit was stored, so that to hold them hides that.</summary>
-    bool MayHoldReads { get; }
-
     /// <summary>Surrounds all calls for one vote, so that they can be traced.</summary>
     IDisposable Enter(PrepareBranch prepare);
 

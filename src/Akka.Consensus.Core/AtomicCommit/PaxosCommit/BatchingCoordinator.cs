@@ -12,7 +12,6 @@ internal class BatchingCoordinator(Transaction transaction, CommitSettings setti
     private readonly HashSet<NodeId> _holders = [];
     private readonly TimeSpan _retryInterval = settings.RetryInterval;
     private ulong _informed;
-    private bool _hasLetReadsPass;
 
     /// <summary>Whether a message was lost or late, so that the fastest acceptors are not enough.</summary>
     public bool NeedsAllAcceptors { get; private set; }
@@ -25,10 +24,6 @@ internal class BatchingCoordinator(Transaction transaction, CommitSettings setti
     protected override IReadOnlyCollection<string> Missing => HasTakenOver || !IsRegistered ? base.Missing
         : Transaction.Participants.Where((_, i) => !IsPlainYes(i)).ToList() is [_, ..] unvoted ? unvoted
         : Acceptors;
-
-    protected override bool LetsReadsPass => _hasLetReadsPass && !state.MayPrecedeRestart(Transaction);
-
-    protected override bool AnswersEarly => Decision == AtomicCommit.Decision.Commit && AreReadsHeld;
 
     private bool HasAllVotes => Array.IndexOf(_votes, null) < 0;
 
@@ -73,13 +68,9 @@ internal class BatchingCoordinator(Transaction transaction, CommitSettings setti
         base.Tick(now, effects);
     }
 
-    /// <summary>A participant that holds its reads shows no state without this commit, even before it has stored it.</summary>
-    protected virtual bool AreReadsHeld => !_hasLetReadsPass && Array.TrueForAll(_votes, vote => vote?.HoldsReads == true);
-
     protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
-        // The response to an inquiry lets a participant's reads pass. And its votes may have reached any acceptor.
-        _hasLetReadsPass |= message is NeedDecision && from.Role == Role.Participant;
+        // A participant in doubt sends its vote to all acceptors.
         NeedsAllAcceptors |= message is Collected;
         if (message is not Voted vote)
         {

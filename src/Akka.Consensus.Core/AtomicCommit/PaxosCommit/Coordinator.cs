@@ -52,9 +52,6 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     protected Quorum Quorum { get; } = Quorum.Majority(transaction.Acceptors);
 
-    /// <inheritdoc cref="Waiting.LetsReadsPass"/>
-    protected virtual bool LetsReadsPass => false;
-
     protected bool HasTakenOver => _tookOverAt is not null;
 
     /// <summary>Whether the participants may be asked to prepare.</summary>
@@ -144,7 +141,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
                 if ((from.Role == Role.Coordinator || message is NeedPredecessor) && !_askers.Contains(from))
                     _askers.Add(from);
                 if (!IsStuck(now) && from.Role != Role.CommitAcceptor)
-                    effects.Send(from, new Waiting(Transaction.Id, LetsReadsPass));
+                    effects.Send(from, new Waiting(Transaction.Id));
                 break;
         }
     }

@@ -16,6 +16,7 @@ internal sealed class Workaround(string name, Predicate<ActorSystem> isRecognize
     public static readonly Workaround Shards = new("hand-off confirmation, stray shards", _ => ShardingProtocol.IsKnown);
     public static readonly Workaround ClusterEvents = new("cluster events", _ => true);
     public static readonly Workaround DirectRows = new("direct rows", _ => AkkaJournal.IsKnown);
+    public static readonly Workaround OrderedPills = new("PoisonPill in order", _ => HiddenPill.IsPossible);
 
     /// <summary>The cluster starts before <see cref="ConsensusSettings"/> has added the default and rejected an invalid value.</summary>
     public static bool AreOff(Config config) => SettingValues.ParseSwitch(config.GetString(Switch, "on") ?? "") == false;

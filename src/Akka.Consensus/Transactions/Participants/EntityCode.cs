@@ -1,39 +1,14 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Objects;
+using Akka.Persistence;
 using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
 
-/// <summary>The members of a <see cref="TransactionalActor{TState}"/> that its parts call.</summary>
+/// <summary>What the application defines about an entity's state.</summary>
 internal interface IEntityActor<TState>
 {
-    string PersistenceId { get; }
-
-    long LastSequenceNr { get; }
-
-    bool IsRecovering { get; }
-
-    /// <summary>Whether the state already has the effect of the event that is being replayed.</summary>
-    bool IsInSnapshot { get; }
-
-    bool AppliesFormerEvents { get; }
-
-    bool KeepsEvents { get; }
-
-    bool SupportsFormerClass { get; }
-
-    /// <summary>Whether an override says that the former class may run. New actors have the default too.</summary>
-    bool ExpectsFormerClass { get; }
-
-    bool HasDefaultTags { get; }
-
-    /// <inheritdoc cref="OwnEventChecks{TState}.MissingTags"/>
-    string? MissingTags { get; }
-
-    /// <inheritdoc cref="IEntityCode{TState}.MayHoldReads"/>
-    bool MayHoldReads { get; }
-
     bool MayChangeStateInPlace { get; }
 
     bool MayOperationsInterfere { get; }
@@ -54,8 +29,9 @@ internal interface IEntityActor<TState>
 }
 
 /// <summary>Calls the application's code for an entity, so that only a committed operation leaves a trace.</summary>
-internal sealed class EntityCode<TState>(IEntityActor<TState> actor, ParticipantWiring wiring, ParticipantReports reports,
-    OperationAdapters adapters, ParticipantChecks checks, BranchTraces traces) : IEntityCode<TState>
+internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Eventsourced persistent, ParticipantRecovery recovery,
+    ParticipantWiring wiring, ParticipantReports reports, OperationAdapters adapters, ParticipantChecks checks, BranchTraces traces)
+    : IEntityCode<TState>
 {
     // From about this size, the copies take longer than the rest of a transaction.
     private const int ManyElements = 1000;
@@ -77,15 +53,9 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public bool MayInterfere => actor.MayOperationsInterfere;
 
-    public bool MayHoldReads => actor.MayHoldReads;
-
     public IDisposable Enter(PrepareBranch prepare) => traces.EnterPrepare(prepare.Transaction.Id);
 
-    public object Read(PrepareBranch prepare, out string? obstacle)
-    {
-        var operation = checks.Read(prepare, wiring, out obstacle);
-        return obstacle is null && actor.MissingTags is { } mistake ? throw new InvalidOperationException(mistake) : operation;
-    }
+    public object Read(PrepareBranch prepare, out string? obstacle) => checks.Read(prepare, wiring, out obstacle);
 
     public bool IsFatal(Exception failure) => failure is EntityStateException;
 
@@ -94,7 +64,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
     public Func<object> ReaderOf(Operation operation, object? read = null)
     {
         var last = read;
-        if (actor.IsRecovering && operation.Members is not null)
+        if (persistent.IsRecovering && operation.Members is not null)
             UnknownMember ??= wiring.OperationChecks.FindUnknownMember(operation, last = wiring.Read(operation));
         return () => last is not null && ObjectCopy.IsImmutable(last) ? last : last = wiring.Read(operation);
     }
@@ -108,22 +78,23 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public IReadOnlyList<string> KeysOf(object operation) => [.. actor.KeysOf(operation)];
 
-    public ITrial<TState> BeginTrial(TState state) => new StateTrial<TState>(actor, wiring, () => FoldOrRefuse(state));
+    public ITrial<TState> BeginTrial(TState state) =>
+        new StateTrial<TState>(actor, persistent.PersistenceId, wiring, () => FoldOrRefuse(state));
 
     public TState Commit(TState state, object operation, TransactionId? id)
     {
-        if (actor.IsInSnapshot)
+        if (recovery.IsInSnapshot)
             return state;
         adapters.Check(operation);
         try
         {
-            return actor.IsRecovering ? AddToReplay(state, actor.Apply, operation) : Fold(state).Add(actor.Apply, operation);
+            return persistent.IsRecovering ? AddToReplay(state, actor.Apply, operation) : Fold(state).Add(actor.Apply, operation);
         }
         catch (Exception cause)
         {
             // The type and not the content, because health checks show this text.
-            var origin = id is null ? $"event {actor.LastSequenceNr}" : $"transaction {id}";
-            var failure = new EntityStateException($"{actor.PersistenceId} cannot apply the committed {operation.GetType().Name} of "
+            var origin = id is null ? $"event {persistent.LastSequenceNr}" : $"transaction {id}";
+            var failure = new EntityStateException($"{persistent.PersistenceId} cannot apply the committed {operation.GetType().Name} of "
                 + $"{origin}. Deploy an Apply that accepts this operation, and do not delete events. "
                 + $"Apply threw {cause.GetType().Name}: {cause.Message}", cause);
             reports.ReportFailure(failure);
@@ -133,7 +104,7 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
 
     public TState ApplyFormer(TState state, object stored)
     {
-        if (actor.IsInSnapshot)
+        if (recovery.IsInSnapshot)
             return state;
         if (UnknownMember is null)
             NoteRecovered(_converted?.SourceOf(stored) ?? stored);
@@ -150,12 +121,11 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Participant
         // An application that is known to change its state in place accepts copies, so it needs no rehearsal.
         var fold = ChangesInPlace && _isCopyable ? new StateFold<TState>(ObjectCopy.Of(state), isProtected: false) : FoldOrRefuse(state);
         _isCopyable = true;
-        return rows => ApplyEvents(fold, rows);
-    }
 
-    /// <summary>Each call gets a copy of its event, so that the state shares no mutable object with the application.</summary>
-    public TState ApplyEvents(StateFold<TState> fold, IReadOnlyList<object> rows) => fold.Add((first, _) => rows.Aggregate(first,
-        (state, row) => actor.ApplyFormerEvent(state, ObjectCopy.Of(row is Tagged tagged ? tagged.Payload : row))), argument: "");
+        // Each call gets a copy of its event, so that the state shares no mutable object with the application.
+        return rows => fold.Add((first, _) => rows.Aggregate(first,
+            (next, row) => actor.ApplyFormerEvent(next, ObjectCopy.Of(row is Tagged tagged ? tagged.Payload : row))), argument: "");
+    }
 
     public StateFold<TState> Fold(TState state)
     {

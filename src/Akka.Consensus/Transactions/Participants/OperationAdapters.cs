@@ -36,9 +36,8 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
     /// Serializes an event of the application as the journal will. A rejection by the journal would stop the actor, and leave a gap before
     /// its next event.
     /// </summary>
-    /// <returns>Whether the event gets tags.</returns>
     /// <exception cref="ArgumentException">A recovery would not read the same event.</exception>
-    public bool Rehearse(object row)
+    public void Rehearse(object row)
     {
         if (OperationChecks.Of(system).FindDroppedMember(row is Tagged { Payload: var untagged } ? untagged : row) is { } dropped)
             throw new ArgumentException(dropped);
@@ -52,7 +51,6 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
             Write(payload);
         else if (OperationChecks.Of(system).FindLoss(payload, RoundTrip(payload), RoundTrip) is { } loss)
             throw new ArgumentException(loss);
-        return adapted is Tagged;
 
         byte[] Write(object value) => Akka.Serialization.Serialization.WithTransport(system, () => serializer.ToBinary(value));
 
@@ -67,8 +65,6 @@ internal sealed class OperationAdapters(Eventsourced actor, ExtendedActorSystem 
         var manifest = ApplicationCode.TryGet(() => adapter.Manifest(copy)) ?? ""; // it may expect only what it writes
         return adapter.FromJournal(copy, manifest).Events.Where(converted => converted != copy).ToList();
     }) ?? [];
-
-    public bool AddsTags(object stored) => ApplicationCode.TryGet(() => AdapterOf(stored).ToJournal(stored) is Tagged);
 
     /// <summary>The path of an actor's journal in the configuration.</summary>
     public static string JournalOf(IPersistentIdentity actor, Config config) =>

@@ -32,7 +32,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ParticipantTimers _timers = new(Context.System.Scheduler, Context.Self);
     private readonly ParticipantHost _host;
-    private readonly VoteOwners _owners;
     private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
 
@@ -50,9 +49,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         };
         Reports = new ParticipantReports(Context, this, Role, _log);
         Checks = new ParticipantChecks(Context, this, Role, Reports);
-        _owners = new VoteOwners(Role);
+        Owners = new VoteOwners(Role);
         Traces = new BranchTraces(Role, WhenDurable);
-        OwnRecovery = new ParticipantRecovery(Context, this, Role, _owners, Wiring.Settings) { Checks = Checks };
+        OwnRecovery = new ParticipantRecovery(Context, this, Role, Owners, Wiring.Settings) { Checks = Checks };
         if (Role.StableName is not null && Context.System.Settings.Setup.Get<TestKitSetup>().Value?.MovableJournal is { } shared)
             JournalPluginId = shared;
         int? interval = SnapshotStores.IsChosen(Context.System.Settings.Config) ? Wiring.Settings.ParticipantSnapshotInterval : null;
@@ -63,7 +62,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         {
             GetsCopies = Context.System.Settings.SerializeAllMessages,
         };
-        _host = new ParticipantHost(Role, OwnRecovery, _owners, Wiring, _timers, Store, Tell);
+        _host = new ParticipantHost(Role, OwnRecovery, Owners, Wiring, _timers, Store, Tell);
         if (interval is null)
             SnapshotPluginId = SnapshotStores.None; // the default store fails if it cannot create its folder
     }
@@ -97,8 +96,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private protected ParticipantProblems Problems => Reports.Problems;
 
-    /// <summary>Takes the effects of calls of the role, until <see cref="Execute"/>.</summary>
-    private protected Effects Output => _host.Driver.Effects;
+    private protected VoteOwners Owners { get; }
 
     private protected ParticipantRecovery OwnRecovery { get; }
 
@@ -167,8 +165,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         ArgumentNullException.ThrowIfNull(refusal);
         var value = Role.Find(id) is { } branch ? Wiring.WriteResult(branch.Transaction, refusal.Value) : null;
-        Role.Reject(Clock.Now, id, refusal.IsFinal ? AbortCause.Refused : AbortCause.Precondition, refusal.Reason, Output, value);
-        Execute();
+        Reject(id, refusal.IsFinal ? AbortCause.Refused : AbortCause.Precondition, refusal.Reason, value);
     }
 
     /// <summary>
@@ -181,11 +178,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     protected void VoteToRetry(TransactionId id, string reason) => Reject(id, AbortCause.Conflict, reason);
 
     /// <summary>Answers <see cref="Finish"/>. Call it only while this actor processes a message.</summary>
-    protected void Finished(TransactionId id)
-    {
-        Role.Finish(id, Output);
-        Execute();
-    }
+    protected void Finished(TransactionId id) => Report(new DecisionApplied(id));
 
     /// <summary>
     /// Runs slow work, such as a database query, on another thread, then passes its result to <paramref name="then"/>, which this actor
@@ -237,7 +230,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         {
             try
             {
-                var isHandled = Handle(command) || receive(command);
+                var isHandled = Handle(command) || (command is Turn turn ? turn.RunIn(this) : receive(command));
                 Execute();
                 return isHandled;
             }
@@ -321,9 +314,16 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <summary>Writes an event to the journal.</summary>
     private protected virtual void Store(IEvent stored, Action? done = null) => OwnJournal.Store(stored, done);
 
-    private protected void Reject(TransactionId id, AbortCause cause, string? reason, Operation? value = null)
+    private protected void Reject(TransactionId id, AbortCause cause, string? reason, Operation? value = null) =>
+        Report(new VoteDenied(id, cause, reason, value));
+
+    private protected void Answer(TransactionId id, Vote vote, string? reason, Operation? result) =>
+        Report(new VoteCast(id, vote, reason, result));
+
+    /// <summary>Passes a message of the shell to the core, and carries out its effects.</summary>
+    private protected void Report(IMessage message)
     {
-        Role.Reject(Clock.Now, id, cause, reason, Output, value);
+        _host.Driver.Receive(Clock.Now, default, message);
         Execute();
     }
 
@@ -381,16 +381,12 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     private protected object Read(Operation operation) => Wiring.Read(operation);
 
     /// <returns>False if the message is for the application.</returns>
-    private bool Handle(object message)
+    private protected bool Handle(object message)
     {
         if (_lease?.Handle(message) == true)
             return true;
         switch (message)
         {
-            case Turn turn:
-                if (turn.Owner == this)
-                    turn.Go();
-                return true;
             case DatabasesChecked: // of an instance that has failed meanwhile
                 return true;
             case Packet packet when !Wiring.Authorizes(packet, Sender):
@@ -399,7 +395,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
                     Context.LogRefusal(packet, LogLimit.Of(Context.System), Consensus.Get(Context.System).Peers.Senders);
                 return true;
             case Packet packet:
-                Role.ObserveWallClock(RequestTags.WallClock - Clock.Now, Output);
+                var offset = RequestTags.WallClock - Clock.Now;
+                if ((offset - Role.WallClockOffset).Duration() >= WallClockChanged.MinStep)
+                    Report(new WallClockChanged(offset));
                 Take(packet);
                 return true;
             case ParticipantTimers.Due due when !_timers.TryEnd(due):
@@ -470,14 +468,6 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         else
             Recovered(known); // it restores the resource, without which no decision can be carried out
         _host.Driver.Start(Clock.Now);
-        if (_isOneJournal) // otherwise only the rival can undo what it has prepared
-            _owners.RefuseRivals(Clock.Now, OwnRecovery.Core, Output);
-        Execute();
-    }
-
-    private protected void Answer(TransactionId id, Vote vote, string? reason, Operation? result)
-    {
-        Role.Answer(Clock.Now, id, vote, reason, Output, holdsReads: false, result);
         Execute();
     }
 
@@ -527,5 +517,13 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     }
 
     /// <summary>An action to run as a message of this actor, if that is still the same incarnation.</summary>
-    private sealed record Turn(ParticipantActor Owner, Action Go) : INoSerializationVerificationNeeded;
+    private sealed record Turn(ParticipantActor Owner, Action Go) : INoSerializationVerificationNeeded
+    {
+        public bool RunIn(ParticipantActor instance)
+        {
+            if (instance == Owner)
+                Go();
+            return true;
+        }
+    }
 }

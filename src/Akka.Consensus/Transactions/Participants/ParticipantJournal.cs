@@ -33,8 +33,8 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
     /// <summary>Runs an action when everything stored before is durable.</summary>
     public void WhenDurable(Action then) => _writes.Run(then);
 
-    /// <summary>Writes an event of the role, or a change.</summary>
-    public void Store(object row, Action? done)
+    /// <summary>Writes an event of the role, or a change. If it is exclusive, the actor handles no message until it is durable.</summary>
+    public void Store(object row, Action? done, bool isExclusive = false)
     {
         var discarded = recovery.HasTransactions ? 0 : Math.Max(recovery.DiscardedUpTo, DiscardedUpTo);
         recovery.Stored();
@@ -46,7 +46,10 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
         }
 
         var written = Begin(row, done);
-        actor.PersistAsync(row, _ => written());
+        if (isExclusive && !IsInCallback)
+            actor.Persist(row, _ => written());
+        else
+            actor.PersistAsync(row, _ => written());
     }
 
     /// <summary>Writes all events or none. The actor handles no message until the last callback has run.</summary>

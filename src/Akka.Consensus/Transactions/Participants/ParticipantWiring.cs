@@ -64,7 +64,7 @@ internal sealed class ParticipantWiring
     /// <summary>Sends a message from the participant. If it cannot be sent it is lost, and a retry follows.</summary>
     public void Send(string name, RoleAddress to, IMessage message)
     {
-        if (message is Voted { HoldsReads: true } && !_isListed)
+        if (message is Voted { HoldsReads: true } && !_isListed && name == StableName)
             (_consensus.Peers.Participants.Running[name], _isListed) = (_self, true);
         if (_consensus.Peers.Frames.TryAdd(name, to, message))
             return;
@@ -86,7 +86,7 @@ internal sealed class ParticipantWiring
         Active.Forget(Name);
         ShareMemory(0);
         if (_isListed)
-            _consensus.Peers.Participants.Running.TryRemove(new(StableName ?? Name, _self));
+            _consensus.Peers.Participants.Running.TryRemove(new(StableName!, _self));
     }
 
     /// <summary>Deserializes an operation into the application's type.</summary>

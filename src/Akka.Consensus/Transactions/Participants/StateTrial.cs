@@ -8,8 +8,8 @@ namespace Akka.Consensus.Transactions;
 /// The state is the mutable list [a], and the operation adds b. Check only reads, so Run gets the same copy, and turns it into [a, b].
 /// Each call must begin with the actor's state, so the next one gets a new copy of [a]. The actor's list changes only at the commit.
 /// </example>
-internal sealed class StateTrial<TState>(IEntityActor<TState> actor, ParticipantWiring wiring, Func<StateFold<TState>> copy)
-    : ITrial<TState>
+internal sealed class StateTrial<TState>(IEntityActor<TState> actor, string persistenceId, ParticipantWiring wiring,
+    Func<StateFold<TState>> copy) : ITrial<TState>
 {
     private StateFold<TState> _fold = copy();
     private ParticipantRefusal? _refusal;
@@ -58,7 +58,7 @@ internal sealed class StateTrial<TState>(IEntityActor<TState> actor, Participant
         }
         catch (Exception failure)
         {
-            return $"{actor.PersistenceId} cannot apply the operation together with those of its undecided transactions: {failure.Message}";
+            return $"{persistenceId} cannot apply the operation together with those of its undecided transactions: {failure.Message}";
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class StateTrial<TState>(IEntityActor<TState> actor, Participant
     {
         if (_fold.IsFirstChanged)
         {
-            throw new EntityStateException($"{actor.PersistenceId} has changed its state in place, but not an equal copy of it. "
+            throw new EntityStateException($"{persistenceId} has changed its state in place, but not an equal copy of it. "
                 + "Return a new state from Apply, or compare the objects in the state by value.");
         }
     }

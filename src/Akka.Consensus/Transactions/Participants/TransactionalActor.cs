@@ -1,9 +1,11 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
+using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Objects;
+using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
@@ -20,24 +22,22 @@ namespace Akka.Consensus.Transactions;
 /// Each operation is applied once, even if its messages arrive several times. <see cref="IAtomicTransaction.ExecuteAsync"/> waits for a
 /// held key, and <see cref="IAtomicTransaction.CommitAsync"/> is aborted. Operations and results are stored in the journal, and the state
 /// in snapshots: use serializers that stay compatible for years.
+/// <para>A message of the application waits until the actor has stored the outcomes of the writes for which it had voted when the message
+/// arrived. So a message that follows a commit sees it.</para>
 /// <para>A receive timeout above 1 s is postponed for about 1 s after a commit, until the voters let the actor forget that commit. An
 /// entity that stops earlier is started again for that message, and writes a further row.</para>
 /// <para>The journal's event adapters are not applied to operations. If one would have converted a replayed operation, the actor refuses
 /// transactions and commands.</para>
 /// </remarks>
-public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActor<TState>
+public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActor<TState>, IEntityHistory
 {
-    private static readonly string? MutablePart = Immutability.FindMutablePart(typeof(TState));
+    private const string UseTurn = "Akka's Persist does not change State. Call turn.Persist or turn.PersistAll in RunCommand.";
 
-    // An instance of its own, which tells the default from an override without tags.
-    private static readonly IReadOnlyCollection<string> DefaultTags = new List<string>().AsReadOnly();
+    private static readonly string? MutablePart = Immutability.FindMutablePart(typeof(TState));
 
     private readonly EntityCore<TState> _core;
     private readonly EntityState<TState> _stored;
-    private readonly OwnEventChecks<TState> _ownEvents;
-    private readonly CommandQueue<TState> _commands;
-    private readonly HookBarrier _barrier;
-    private readonly HeldReads _reads;
+    private readonly EntityInbox<TState> _inbox;
     private readonly Erasure _erasure;
     private readonly StoreRequests _requests;
     private readonly bool _appliesFormerEvents;
@@ -49,8 +49,6 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private (bool IsSet, TState State) _argument;
     private ParticipantRefusal? _refusal;
     private bool _hasDefaultSupport;
-    private bool _hasMissedEvent;
-    private TimeSpan _quietAt = TimeSpan.MinValue;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="initial">The state before the first operation.</param>
@@ -58,31 +56,40 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         : base(isOneJournal: true)
     {
         var adapters = new OperationAdapters(this, (ExtendedActorSystem)Context.System, Extension, Problems);
-        var code = new EntityCode<TState>(this, Wiring, Reports, adapters, Checks, Traces);
-        var verifier = new SnapshotVerifier<TState>(this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
-        _core = new EntityCore<TState>(Role, code, initial);
-        _ownEvents = new OwnEventChecks<TState>(this, code, adapters, Problems);
-        OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters, _ownEvents);
-        var redelivery = new Redelivery(Context, this);
-        _barrier = new HookBarrier(redelivery);
-        _reads = new HeldReads(_core.Reads, redelivery, Self);
+        var code = new EntityCode<TState>(this, this, OwnRecovery, Wiring, Reports, adapters, Checks, Traces);
+        var verifier = new SnapshotVerifier<TState>(this, this, code, Wiring, new JournalScan(Context, this), Context.GetLogger());
+        _core = new EntityCore<TState>(Role, code, initial) { Owners = Owners };
+        OwnRecovery.State = _stored = new EntityState<TState>(this, _core, code, verifier, adapters);
         _erasure = new Erasure(this, OwnRecovery, Snapshots, OwnJournal);
         _requests = new StoreRequests(Self, this, OwnRecovery, Snapshots, OwnJournal, Reports);
-        _commands = new CommandQueue<TState>(Context, redelivery, new(Role, _core, Wiring.Settings.Commit.CommandTimeout),
-            new CommandEvents<TState>(_core, OwnJournal, _ownEvents, _erasure, Execute), OwnJournal, Reports);
+        _inbox = new EntityInbox<TState>(Context, this, new(_core, Wiring.Settings.Commit.CommandTimeout), Role.StableName is not null,
+            new CommandEvents<TState>(_core, OwnJournal, CheckEvent, _erasure, Execute), OwnJournal, Reports);
         _appliesFormerEvents =
             new Func<TState, object, TState>(ApplyFormerEvent).Method.DeclaringType != typeof(TransactionalActor<TState>);
         _hasHook = new Action<CommittedOperation>(OnCommitted).Method.DeclaringType != typeof(TransactionalActor<TState>);
+        if (Workaround.OrderedPills.IsOn(Context.System))
+            HiddenPill.HideFrom(Context);
+
+        void CheckEvent(object newEvent)
+        {
+            ArgumentNullException.ThrowIfNull(newEvent);
+            if (!_appliesFormerEvents)
+                throw new InvalidOperationException($"{GetType().Name} must override ApplyFormerEvent, which applies its commands' events.");
+            adapters.Rehearse(newEvent);
+        }
     }
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
+    /// <remarks>In a hook and in the callback of a write, it is too late to refuse a mutable state. These get a copy of it.</remarks>
     /// <exception cref="InvalidOperationException">
     /// The type of the state is mutable: use <see cref="ReadState"/>. Or the state may be wrong, so that the actor refuses transactions.
     /// If a message's handler does not catch that, its sender gets a <see cref="Status.Failure"/>.
     /// </exception>
-    protected TState State => MutablePart is null || _argument.IsSet ? CurrentState : throw new InvalidOperationException(
-        $"{GetType().Name} cannot use State, because {MutablePart} is mutable. Read the state with ReadState(s => ...), and change it "
-        + "only in Apply and ApplyFormerEvent. Or use records and immutable collections.");
+    protected TState State => MutablePart is null || _argument.IsSet ? CurrentState
+        : OwnJournal.IsInCallback ? ReadState(copy => copy)
+        : throw new InvalidOperationException(
+            $"{GetType().Name} cannot use State, because {MutablePart} is mutable. Read the state with ReadState(s => ...), and change it "
+            + "only in Apply and ApplyFormerEvent. Or use records and immutable collections.");
 
     /// <summary>
     /// Whether any code may change the state in place. Return false to save the copies of a large state whose type is mutable, also in
@@ -108,8 +115,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     protected virtual IEqualityComparer<TState>? SnapshotComparer => null;
 
     /// <summary>The tags of the events that <see cref="CommittedOperations"/> needs, for queries by tag. None by default.</summary>
-    /// <remarks>An actor whose own events have tags refuses transactions unless it overrides this, if only with none.</remarks>
-    protected virtual IReadOnlyCollection<string> EventTags => DefaultTags;
+    /// <remarks>The tags that an event adapter gives the events of commands do not apply to transactions.</remarks>
+    protected virtual IReadOnlyCollection<string> EventTags => [];
 
     /// <summary>
     /// Whether events stay in the journal after a snapshot, as projections need. By default they do if they have tags. Sharded entities
@@ -132,29 +139,18 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <summary>Whether operations on different keys can make each other fail.</summary>
     private protected virtual bool MayOperationsInterfere => true;
 
-    // A state that may be wrong must reach neither an answer nor a handler that calls Akka's Persist.
+    // A state that may be wrong must not reach an answer.
     private TState CurrentState => _argument.IsSet ? _argument.State
         : OwnRecovery.StateDoubt is not { } problem ? _core.State
         : throw new DoubtfulStateException($"{PersistenceId} cannot read its state. {problem}");
 
-    bool IEntityActor<TState>.AppliesFormerEvents => _appliesFormerEvents;
+    bool IEntityHistory.AppliesFormerEvents => _appliesFormerEvents;
 
-    bool IEntityActor<TState>.KeepsEvents => KeepsEvents;
+    bool IEntityHistory.KeepsEvents => KeepsEvents;
 
-    bool IEntityActor<TState>.SupportsFormerClass => SupportsFormerClass;
+    bool IEntityHistory.SupportsFormerClass => SupportsFormerClass;
 
-    bool IEntityActor<TState>.ExpectsFormerClass => SupportsFormerClass && !_hasDefaultSupport;
-
-    bool IEntityActor<TState>.HasDefaultTags => ReferenceEquals(EventTags, DefaultTags);
-
-    bool IEntityActor<TState>.IsInSnapshot => OwnRecovery.IsInSnapshot;
-
-    string? IEntityActor<TState>.MissingTags => _ownEvents.MissingTags;
-
-    // A PoisonPill would overtake the held messages. So only an actor that Akka moves holds any, because a move may lose messages anyway,
-    // and only while it gets none. An unstashed message looks like a new one, so it would wait behind later ones.
-    bool IEntityActor<TState>.MayHoldReads => Role.StableName is not null && Clock.Now >= _quietAt && !_hasHook
-        && EventTags is not { Count: > 0 } && Stash is not { NonEmpty: true };
+    bool IEntityHistory.ExpectsFormerClass => SupportsFormerClass && !_hasDefaultSupport;
 
     bool IEntityActor<TState>.MayChangeStateInPlace => MayChangeStateInPlace;
 
@@ -198,11 +194,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// subscribers or start a timer here. It is not called in recovery, for an abort, or for a read. An exception is only logged.
     /// </summary>
     /// <remarks>
-    /// A crash or a PoisonPill can skip the call, and so can any stop before a <see cref="TryChange"/> is done. So restart timers in
-    /// <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/> for work that must not be lost.
+    /// A crash or a lost lease can skip the call, and so can <c>Context.Stop</c> before a <see cref="TryChange"/> is done. So
+    /// restart timers in <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/> for work that must not be lost.
     /// <para>It runs at most once for each operation, in the order of their effects. A transaction that was undecided during a recovery
-    /// gets its call later. The actor's transactions wait while this method runs. With an override, the application's messages wait while a
-    /// transaction's commit is written, so that a message that stops the actor skips no call.</para>
+    /// gets its call later. The actor's transactions wait while this method runs.</para>
     /// </remarks>
     /// <param name="committed">The operation, and its transaction.</param>
     protected virtual void OnCommitted(CommittedOperation committed)
@@ -221,9 +216,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     /// <summary>
     /// Returns the state after an event of the application: one of <see cref="RunCommand"/>, or one that another persistent actor has
-    /// stored under this persistence id. If this class still stores events with Akka's <c>Persist</c>, give them types of their own, and
-    /// return the state unchanged for those. It must have no side effects. Do not call the base method: the entity refuses
-    /// all work once an event has reached it.
+    /// stored under this persistence id. It must have no side effects. Do not call the base method: the entity refuses all work
+    /// once an event has reached it.
     /// </summary>
     protected virtual TState ApplyFormerEvent(TState state, object formerEvent)
     {
@@ -266,7 +260,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <returns>Whether the change is possible.</returns>
     protected bool TryChange(object operation, Action done, out string? reason)
     {
-        reason = OwnRecovery.AwaitsRollback ? ParticipantRecovery.RollbackRemedy : _ownEvents.MissingTags;
+        reason = OwnRecovery.AwaitsRollback ? ParticipantRecovery.RollbackRemedy : null;
         if (reason is not null || !_core.TryChange(operation, out var change, out reason))
             return false;
         if (change is null)
@@ -306,8 +300,26 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     protected void RunCommand(Action<ICommandTurn> handler, Func<string, object>? refusal = null)
     {
         CommandEvents<TState>.RequireSynchronous(handler);
-        _commands.Submit(handler, refusal);
+        _inbox.Submit(handler, refusal);
     }
+
+    /// <summary>Not available: use <see cref="RunCommand"/>.</summary>
+    [Obsolete(UseTurn, error: true)]
+    public new void Persist<TEvent>(TEvent @event, Action<TEvent> handler) => throw new NotSupportedException(UseTurn);
+
+    /// <summary>Not available: use <see cref="RunCommand"/>.</summary>
+    [Obsolete(UseTurn, error: true)]
+    public new void PersistAsync<TEvent>(TEvent @event, Action<TEvent> handler) => throw new NotSupportedException(UseTurn);
+
+    /// <summary>Not available: use <see cref="RunCommand"/>.</summary>
+    [Obsolete(UseTurn, error: true)]
+    public void PersistAll<TEvent>(IEnumerable<TEvent> events, Action<TEvent> handler, Delegate? onComplete = null) =>
+        throw new NotSupportedException(UseTurn);
+
+    /// <summary>Not available: use <see cref="RunCommand"/>.</summary>
+    [Obsolete(UseTurn, error: true)]
+    public void PersistAllAsync<TEvent>(IEnumerable<TEvent> events, Action<TEvent> handler, Delegate? onComplete = null) =>
+        throw new NotSupportedException(UseTurn);
 
     /// <summary>Stores a snapshot, and replies as Akka's method does. It fails while the state lacks stored data.</summary>
     /// <remarks>
@@ -343,12 +355,6 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     {
         Abandon();
         base.AroundPostStop();
-        if (((_hasHook && _core.IsWriting) || _commands.IsWaiting || Snapshots.IsAwaited) && !Reports.HasFailed)
-        {
-            Problems.Report($"{GetType().Name} was stopped before a command, {nameof(OnCommitted)} or a snapshot could run. Replace "
-                + "PoisonPill with a message of your own, also as the HandOffStopMessage. After TryChange or SaveSnapshot, stop only when "
-                + "it is done.", degrades: false);
-        }
     }
 
     /// <inheritdoc/>
@@ -361,27 +367,23 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
-        if (!IsRecovering && HeldReads.IsOfApplication(message))
-            _quietAt = Clock.Now + Wiring.Settings.Commit.MaxAnswerDelay;
-        var isRead = _reads.Takes(message) && !CommandQueue<TState>.IsSignal(message);
-        message = CommandQueue<TState>.Unwrap(HeldReads.Unwrap(message));
-        if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr
-            && !OwnJournal.Awaits(row.Payload) && _ownEvents.FindEffect(row.Payload, _core.State) is { } problem)
+        OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
+        if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr)
         {
-            _hasMissedEvent = _appliesFormerEvents;
-            Reports.ReportState(OwnRecovery.Restrict(RecoveryResult.Doubtful(problem)));
+            // The compiler lets a call through the base class pass. Only a recovery applies that event.
+            if (!OwnJournal.Awaits(row.Payload))
+                Reports.ReportState(OwnRecovery.Restrict(RecoveryResult.Doubtful($"It lacks an event until it restarts. {UseTurn}")));
+            _inbox.MakeWayForStash();
         }
 
-        OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
-        var isHandled = HeldReads.IsSignal(message) ? Divert(_reads.ReleaseNext)
-            : isRead ? Divert(() => _reads.Hold(message, Output))
-            : _barrier.Takes(message) ? Divert(() => _barrier.Hold(message))
-            : _commands.Takes(message) && !IsRecovering ? Divert(() => _commands.Handle(message, Output))
+        message = EntityInbox<TState>.Unwrap(message);
+        var isOwn = IsRecovering || message is Packet or ParticipantTimers.Due or IJournalResponse or RecoveryTick;
+        var isHandled = !isOwn && _inbox.Divert(message) is { } substitute
+            ? RunInstead(message, substitute)
             : base.AroundReceive(delivered => Deliver(receive, delivered), message);
-        _reads.AnnounceRelease();
-        if (_reads.IsWaiting || _commands.IsWaiting || OwnJournal.IsAwaited)
+        if (_inbox.IsHolding || OwnJournal.IsAwaited)
             DirectJournal.Hurry(this);
-        _commands.AnnounceTurn();
+        _inbox.AnnounceRelease();
         return isHandled;
     }
 
@@ -408,9 +410,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     private protected sealed override void Store(IEvent stored, Action? done = null)
     {
         var tags = stored is Prepared or BranchDecided or Changed ? EventTags : [];
-        if (_hasHook && stored is BranchDecided { Decision: Decision.Commit } commit && Role.Find(commit.Id)?.IsReadOnly != true)
-            done += _barrier.BeginCommit();
-        OwnJournal.Store(tags is { Count: > 0 } ? new Tagged(stored, tags) : stored, done);
+
+        // A held message does not wait for later votes, and may stop the actor. So it must not run while their commits are being written.
+        var isExclusive = stored is BranchDecided && _inbox.IsHolding && (_hasHook || _inbox.IsStopping);
+        OwnJournal.Store(tags is { Count: > 0 } ? new Tagged(stored, tags) : stored, done, isExclusive);
     }
 
     IEnumerable<string> IEntityActor<TState>.KeysOf(object operation) => KeysOf(operation);
@@ -434,14 +437,17 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     TState IEntityActor<TState>.RestoreFormerSnapshot(object snapshot) => RestoreFormerSnapshot(snapshot);
 
-    // Only a missed event is repaired by a restart. For any other cause, each read would replay the journal, and its sender would time out.
+    // A restart would find the same doubt. Each read would then replay the journal, and its sender would time out.
     private bool Deliver(Receive receive, object message)
     {
         try
         {
-            return receive(_commands.CurrentMessage = message);
+            if (message is not TurnEnded ended)
+                return receive(_inbox.CurrentMessage = message);
+            Report(ended);
+            return true;
         }
-        catch (DoubtfulStateException doubt) when (!_hasMissedEvent && !IsRecovering)
+        catch (DoubtfulStateException doubt) when (!IsRecovering)
         {
             Reports.Warn("read of a doubtful state", $"has not handled a {message.GetType().Name}. {doubt.Message}");
             if (message is not Status.Failure && !Sender.IsNobody() && !Sender.Equals(Self))
@@ -452,9 +458,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
     private void Abandon()
     {
-        _reads.Abandon();
-        _barrier.Release();
-        _commands.Abandon();
+        _inbox.Abandon();
         _erasure.Abandon();
     }
 
@@ -483,9 +487,10 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// Akka must see each message, to stash it during a write. It gets a substitute here, or it would treat a waiting timer as delivered,
     /// and the command before it could no longer cancel that timer.
     /// </summary>
-    private bool Divert(Action handle) => base.AroundReceive(_ =>
+    private bool RunInstead(object message, Action substitute) => base.AroundReceive(_ =>
     {
-        handle();
+        if (!Handle(message))
+            substitute();
         return true;
     }, NotUsed.Instance);
 }

@@ -38,6 +38,10 @@ internal static class MovableParticipants
     public static IActorRef? ShardOf(IActorRef actor) =>
         Outermost(actor).Parent() is { } shard && AkkaSharding.IsRegion(shard.Parent()) ? shard : null;
 
+    /// <summary>Whether a message comes from the shard or the singleton manager itself, which only ask an actor to stop.</summary>
+    public static bool IsStoppedBy(IActorRef sender, IActorRef actor) => Outermost(actor).Parent() is { } owner
+        && (owner.Equals(sender) || (sender.Path.Name == "HandOffStopper" && owner.Equals(sender.Parent())));
+
     /// <summary>Whether a local entity runs in another shard than the one that gets the messages of its transactions.</summary>
     public static bool IsInOtherShard(IActorRef actor)
     {

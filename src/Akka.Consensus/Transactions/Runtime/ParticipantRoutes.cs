@@ -22,7 +22,7 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     private readonly ConcurrentDictionary<string, (NodeAddress Process, TimeSpan Until)> _hosts = new();
     private readonly ConcurrentDictionary<string, (IActorRef Actor, TimeSpan Until)> _inquirers = new();
 
-    /// <summary>The entities of this process that hold reads. A commit goes to them directly, which saves two mailboxes.</summary>
+    /// <summary>The entities of this process that have voted. A decision goes to them directly, also while their shard stops them.</summary>
     public ConcurrentDictionary<string, IActorRef> Running { get; } = new();
 
     /// <summary>Records the process from which an entity or a singleton has sent a message.</summary>
@@ -36,7 +36,7 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     }
 
     /// <summary>
-    /// A shard holds back the messages for an entity that it is stopping, but the entity's commands may be waiting for a decision. So an
+    /// A shard holds back the messages for an entity that it is stopping, but the entity's messages may be waiting for a decision. So an
     /// entity that asks for one also gets it directly.
     /// </summary>
     public void NoteInquiry(Packet packet, IActorRef sender)
@@ -95,7 +95,7 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
 
     private bool TryDeliver(string name, Packet packet, IActorRef sender)
     {
-        if (packet.Message is not Decide { IsAnswered: true } || !Running.TryGetValue(name, out var entity))
+        if (packet.Message is not Decide || !Running.TryGetValue(name, out var entity))
             return MovableParticipants.TryDeliver(system, name, packet, sender);
         entity.Tell(packet, sender);
         return true;

@@ -9,7 +9,7 @@ using Branch = Akka.Consensus.Core.AtomicCommit.Branch;
 
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
-/// <summary>Known bugs in batches, stacked votes, and answers at the decision.</summary>
+/// <summary>Known bugs in batches and stacked votes.</summary>
 internal static class BatchMutants
 {
     private enum Bug
@@ -18,7 +18,6 @@ internal static class BatchMutants
         AbortMeetsTheCondition,
         OneAcceptorIsEnough,
         TakeOverIgnoresTheCondition,
-        AnswerIgnoresTheReads,
         StackedVoteIsProposed,
         PredecessorIsNotStored,
         CheckpointLosesTheChain,
@@ -29,9 +28,6 @@ internal static class BatchMutants
         AnyChainIsTheBase,
         ChainIsNotApplied,
         RefusalRestsOnTheChain,
-        ReadsAreNotHeld,
-        RestartLetsReadsPass,
-        RecoveryHoldsNoReads,
     }
 
     public static IReadOnlyList<Mutant> All { get; } =
@@ -40,7 +36,6 @@ internal static class BatchMutants
         New("an acceptor takes an aborted predecessor for committed", Bug.AbortMeetsTheCondition, "AC1"),
         New("one acceptor's batch commits", Bug.OneAcceptorIsEnough, "AC1"),
         New("a takeover proposes a stacked yes", Bug.TakeOverIgnoresTheCondition, "AC1"),
-        New("an early answer ignores whether reads are held", Bug.AnswerIgnoresTheReads, EarlyReads.Oracle),
         New("a participant proposes a stacked vote", Bug.StackedVoteIsProposed, "P3"),
         New("a vote is stored without its predecessor", Bug.PredecessorIsNotStored, "P3"),
         New("a checkpoint loses the chains", Bug.CheckpointLosesTheChain, "P3"),
@@ -51,9 +46,6 @@ internal static class BatchMutants
         New("a vote is stacked on one of two chains", Bug.AnyChainIsTheBase, RequestOracles.Serializable),
         New("a stacked vote misses the writes below", Bug.ChainIsNotApplied, RequestOracles.Serializable),
         New("a refusal rests on an undecided state", Bug.RefusalRestsOnTheChain, RequestOracles.TrueOutcome),
-        New("reads are not held", Bug.ReadsAreNotHeld, EarlyReads.Oracle),
-        New("a restarted coordinator lets reads pass", Bug.RestartLetsReadsPass, EarlyReads.Oracle),
-        New("a recovered vote holds no reads", Bug.RecoveryHoldsNoReads, EarlyReads.Oracle),
     ];
 
     private static Mutant New(string name, Bug bug, string oracle)
@@ -63,7 +55,7 @@ internal static class BatchMutants
             Others = new Voters(bug),
             NewParticipant = (id, settings, isEntity) =>
                 new Participant(id, settings, isEntity, bug) { Chains = new Chains(settings, bug) },
-            NewEntity = (role, code) => new Rules(role, code, bug) { Reads = new Barrier(role.Settings, bug) },
+            NewEntity = (role, code) => new Rules(role, code, bug),
         };
         return new(name, request => new RequestsRun(request, cores).Run(request.Seed), Seeds: 1000, oracle);
     }
@@ -94,8 +86,6 @@ internal static class BatchMutants
     private sealed class Leader(Transaction transaction, CommitSettings settings, CoordinatorState state, Func<int, TimeSpan> backoff,
         VoteBatcher batches, Bug bug) : BatchingCoordinator(transaction, settings, state, backoff, batches)
     {
-        protected override bool AreReadsHeld => bug == Bug.AnswerIgnoresTheReads || base.AreReadsHeld;
-
         protected override bool IsChosen(Quorum quorum, IReadOnlySet<NodeId> voters) =>
             bug == Bug.OneAcceptorIsEnough || base.IsChosen(quorum, voters);
 
@@ -150,19 +140,5 @@ internal static class BatchMutants
 
         protected override bool TryUnstack(TimeSpan now, KeyClaim? claim, Effects effects) =>
             bug != Bug.RefusalRestsOnTheChain && base.TryUnstack(now, claim, effects);
-    }
-
-    private sealed class Barrier(CommitSettings settings, Bug bug) : ReadBarrier(settings)
-    {
-        public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects) => base.Receive(now, from,
-            bug == Bug.RestartLetsReadsPass && message is Waiting waiting ? waiting with { LetsReadsPass = true } : message, effects);
-
-        public override bool MayPass(long ticket) => bug == Bug.ReadsAreNotHeld || base.MayPass(ticket);
-
-        public override void Recover(Branch branch)
-        {
-            if (bug != Bug.RecoveryHoldsNoReads)
-                base.Recover(branch);
-        }
     }
 }

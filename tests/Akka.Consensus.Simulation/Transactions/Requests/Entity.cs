@@ -17,8 +17,6 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
 
     public override IReadOnlyList<(string Key, TransactionId Writer)> Writes => _entity.State.Items;
 
-    public bool MayHoldReads => true;
-
     public bool MayInterfere => plan.Interference > 0;
 
     /// <summary>Those of the latest instance.</summary>
@@ -31,7 +29,7 @@ internal sealed class Entity(RoleHost host, Prng random, RequestsPlan plan, Requ
     public IRole NewCore(ParticipantRole role)
     {
         _entity = cores.NewEntity(role, this);
-        Commands = new EntityCommands(Host, _entity, cores.NewCommands(role, _entity, plan.CommandTimeout), CommandHistory);
+        Commands = new EntityCommands(Host, _entity, cores.NewGate(_entity, plan.CommandTimeout), CommandHistory);
         return new Instance(_entity);
     }
 

@@ -7,33 +7,35 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
 /// <summary>
-/// The shell around the <see cref="CommandScheduler{TState}"/> of one instance of an entity. Unlike the actor, it also handles the messages
-/// of transactions during a command's write, which only adds executions.
+/// The shell around the <see cref="MessageGate{TState}"/> of one instance of an entity. Unlike the actor, it also handles the messages of
+/// transactions during a command's write, and between two returned messages, which only adds executions.
 /// </summary>
-internal sealed class EntityCommands(RoleHost host, EntityCore<WriteHistory> entity, CommandScheduler<WriteHistory> scheduler,
+internal sealed class EntityCommands(RoleHost host, EntityCore<WriteHistory> entity, MessageGate<WriteHistory> gate,
     Dictionary<string, TransactionCall> history)
 {
-    // Null marks the end of a turn.
-    private readonly Queue<Command?> _mailbox = [];
+    private readonly List<object> _mailbox = [];
+    private readonly List<Message> _unhandled = [];
+    private readonly List<Command> _unanswered = [];
     private readonly int _incarnation = host.Incarnation;
     private bool _isStoring;
     private bool _isScheduled;
 
-    public IEnumerable<Command> Pending => _mailbox.OfType<Command>();
+    public IEnumerable<Message> Pending => _unanswered.Concat(_unhandled);
 
-    public bool IsWaiting => scheduler.IsWaiting;
+    public bool IsWaiting => gate.HasCommands;
 
     private World World => host.Node.World;
 
-    private bool HasWork => scheduler.IsWaiting ? scheduler.IsTurnDue(host.Node.Now) : _mailbox.Count > 0 && !_isStoring;
+    private bool HasWork => !_isStoring && (_mailbox.Count > 0 || gate.IsDue(host.Node.Now));
 
     /// <summary>The simulated journal takes only the core's types, so a <see cref="Changed"/> carries the application's event.</summary>
     public static WriteHistory Apply(WriteHistory state, object stored) =>
         state.Write(new($"{((Changed)stored).Operation.Content}"), new Access(((Changed)stored).Operation.Manifest));
 
-    public void Submit(Command command)
+    public void Submit(Message message)
     {
-        _mailbox.Enqueue(command);
+        _mailbox.Add(message);
+        _unhandled.Add(message);
         Continue();
     }
 
@@ -60,29 +62,68 @@ internal sealed class EntityCommands(RoleHost host, EntityCore<WriteHistory> ent
 
     private void Step(TimeSpan now, Effects effects)
     {
-        if (scheduler.TryBeginTurn(now))
+        if (_mailbox.Count == 0)
         {
-            _mailbox.Enqueue(null);
+            _mailbox.AddRange(gate.Release(now, this).Select(arrival => arrival.Message));
+            return;
         }
-        else if (_mailbox.Peek() is null)
+
+        var next = _mailbox[0];
+        _mailbox.RemoveAt(0);
+        if (next is WaitingCommand waiting)
         {
-            _mailbox.Dequeue();
-            scheduler.EndTurn(now, effects);
+            Submit(now, waiting.Command, effects);
+            return;
         }
-        else if (scheduler.MayRun)
+
+        var arrival = gate.Register(next, this, isStop: false);
+        if (!gate.MayPass(arrival))
         {
-            Run(_mailbox.Dequeue()!, effects);
+            World.Probes.Hit(RequestProbe.MessageWaited);
+            gate.TryHold(arrival);
         }
-        else if (scheduler.FindRefusal() is not null)
+        else if (next is TurnEnded ended)
         {
-            _mailbox.Dequeue();
-            World.Probes.Hit(RequestProbe.CommandWasRefused);
+            entity.Receive(now, default, ended, effects);
         }
         else
         {
-            scheduler.Wait(now);
-            World.Probes.Hit(RequestProbe.CommandWaited);
+            Handle(now, (Message)next, effects);
         }
+    }
+
+    private void Handle(TimeSpan now, Message message, Effects effects)
+    {
+        if (!ReferenceEquals(_unhandled[0], message))
+            World.Violate(EarlyReads.Oracle, $"{message.Id} overtakes {_unhandled[0].Id} at {host.Name}");
+        _unhandled.Remove(message);
+        if (message is Query query)
+        {
+            query.Read(entity.State);
+            return;
+        }
+
+        _unanswered.Add((Command)message);
+        Submit(now, (Command)message, effects);
+    }
+
+    private void Submit(TimeSpan now, Command command, Effects effects)
+    {
+        if (gate.MayRunCommand)
+        {
+            Run(command, effects);
+        }
+        else if (gate.HoldCommand(now, new Arrival(new WaitingCommand(command), this), hasSender: true) is null)
+        {
+            World.Probes.Hit(RequestProbe.CommandWaited);
+            return;
+        }
+        else
+        {
+            World.Probes.Hit(RequestProbe.CommandWasRefused);
+        }
+
+        _unanswered.Remove(command);
     }
 
     private void Run(Command command, Effects effects)
@@ -109,8 +150,14 @@ internal sealed class EntityCommands(RoleHost host, EntityCore<WriteHistory> ent
 
     private void Reply(TransactionCall call) => history[call.Id] = call with { End = World.Schedule.Now, IsCommitted = true };
 
+    internal abstract record Message(string Id, long Start);
+
+    internal sealed record Query(string Id, long Start, Action<WriteHistory> Read) : Message(Id, Start);
+
     /// <summary>Without a write, it stands for a handler that says no.</summary>
-    internal sealed record Command(string Id, Access Access, long Start);
+    internal sealed record Command(string Id, Access Access, long Start) : Message(Id, Start);
 
     internal sealed record Stored(TransactionCall Call) : IOutcome;
+
+    private sealed record WaitingCommand(Command Command);
 }

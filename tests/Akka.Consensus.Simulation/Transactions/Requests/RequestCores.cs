@@ -11,8 +11,8 @@ internal sealed class RequestCores
     public Func<ParticipantRole, IEntityCode<WriteHistory>, EntityCore<WriteHistory>> NewEntity { get; init; } =
         (role, code) => new EntityCore<WriteHistory>(role, code, new([]));
 
-    public Func<ParticipantRole, EntityCore<WriteHistory>, TimeSpan, CommandScheduler<WriteHistory>> NewCommands { get; init; } =
-        (role, entity, timeout) => new CommandScheduler<WriteHistory>(role, entity, timeout);
+    public Func<EntityCore<WriteHistory>, TimeSpan, MessageGate<WriteHistory>> NewGate { get; init; } =
+        (entity, timeout) => new MessageGate<WriteHistory>(entity, timeout);
 
     public Func<string, CommitSettings, bool, ParticipantRole> NewParticipant { get; init; } =
         (name, settings, isOneJournal) => new ParticipantRole(name, settings, isOneJournal);

@@ -54,7 +54,7 @@ internal static class RequestMutants
             new RequestCores { NewExecution = (request, deadline, settings) => new AnyDigest(request, deadline, settings) }),
         .. SilenceMutants.All,
         .. EntityMutants.All.Select(mutant => New(mutant.Bug, RequestOracles.Serializable, mutant.Cores)),
-        .. CommandMutants.All.Select(mutant => New(mutant.Bug, mutant.Oracle, mutant.Cores)),
+        .. GateMutants.All.Select(mutant => New(mutant.Bug, mutant.Oracle, mutant.Cores)),
     ];
 
     private static Mutant New(string bug, string oracle, RequestCores cores) =>

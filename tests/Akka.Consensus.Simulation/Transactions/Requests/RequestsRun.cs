@@ -93,12 +93,12 @@ internal sealed class RequestsRun
 
     private IEnumerable<string> WaitingCommands(long begunUntil) => _shop.Resources.OfType<Entity>()
         .SelectMany(entity => entity.Commands.Pending).Where(command => command.Start <= begunUntil)
-        .Select(command => $"the command {command.Id} has not run");
+        .Select(command => $"{command.Id} has not run");
 
     private void SubmitCommand(Entity entity)
     {
-        if (entity.Host.Core is not null && entity.Commands.Pending.Count() < MaxPending)
-            entity.Commands.Submit(new($"command-{_shop.NextNumber()}", NewAccess(), World.Schedule.Now));
+        if (entity.Host.Core is not null && entity.Commands.Pending.OfType<EntityCommands.Command>().Count() < MaxPending)
+            entity.Commands.Submit(new EntityCommands.Command($"command-{_shop.NextNumber()}", NewAccess(), World.Schedule.Now));
     }
 
     private void Await(Func<IEnumerable<string>> missing)

@@ -25,7 +25,7 @@ internal enum RequestProbe
     VoteWasStacked,
     StackedVoteWasAborted,
     AcceptorAskedForAPredecessor,
-    ReadWaitedForACommit,
+    MessageWaited,
 }
 
 /// <summary><c>ExecuteAsync</c>. The bank's checkers run too, and most of their mutants are in <see cref="TransactionsSubject"/>.</summary>

@@ -36,7 +36,7 @@ internal sealed class AttemptScheduler(ParticipantRole role, RequestHistory hist
         (claim.Keys, claim.IsWrite) = (keys, claim.IsWrite || isWrite);
         if (branch.Request is null)
         {
-            var conflict = role.Keys.DescribeConflict(keys, mayShare: !isWrite)
+            var conflict = role.Keys.DescribeConflict(keys, mayShare: !isWrite, holder => role.Find(holder)?.IsInDoubt == true)
                 ?? (Queue.FindAhead(claim) is { } ahead ? $"transaction {ahead.Branch.Transaction.Id} waits for the same keys" : null)
                 ?? (IsPaused ? "commands of the participant wait for its other transactions" : null);
             if (conflict is not null)

@@ -7,9 +7,6 @@ namespace Akka.Consensus.Core.AtomicCommit.Requests;
 /// </remarks>
 internal sealed class RequestHistory(ParticipantRole role, CommitSettings settings)
 {
-    // A smaller step may be only a pause between the readings of two clocks.
-    private static readonly TimeSpan MinClockStep = TimeSpan.FromSeconds(5);
-
     private readonly RequestBarriers _barriers = new(settings);
     private readonly List<(RoleAddress From, ReceiptQuery Query)> _queries = [];
     private TimeSpan _fenceAt = TimeSpan.MinValue;
@@ -48,12 +45,10 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
             + "raise akka.consensus.transactions.max-id-memory, or lower id-retention.", 0);
     }
 
-    /// <inheritdoc cref="ParticipantRole.ObserveWallClock"/>
+    /// <inheritdoc cref="WallClockChanged"/>
     public void ObserveWallClock(TimeSpan offset, Effects effects)
     {
         var step = offset - WallClockOffset;
-        if (step.Duration() < MinClockStep)
-            return;
         WallClockOffset = offset;
         if (step > TimeSpan.Zero && (Receipts.Weight > 0 || !_barriers.IsEmpty))
             role.Fence(new ParticipantStarted { ClockStep = step }, effects);

@@ -5,8 +5,8 @@ using Akka.Consensus.Objects;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Stores the events of the command that has the turn.</summary>
-internal sealed class CommandEvents<TState>(EntityCore<TState> core, ParticipantJournal journal, OwnEventChecks<TState> checks,
-    Erasure erasure, Action afterCallback) : ICommandTurn
+internal sealed class CommandEvents<TState>(EntityCore<TState> core, ParticipantJournal journal, Action<object> check, Erasure erasure,
+    Action afterCallback) : ICommandTurn
 {
     /// <summary>Whether a handler or one of its callbacks is running. No transaction can have voted since its turn began.</summary>
     public bool IsOpen { get; private set; }
@@ -43,7 +43,7 @@ internal sealed class CommandEvents<TState>(EntityCore<TState> core, Participant
         if (!IsOpen)
             throw new InvalidOperationException("The turn of this command has ended. Call RunCommand again to store further events.");
         List<object> rows = [.. events.Cast<object>()];
-        rows.ForEach(checks.CheckCommandEvent);
+        rows.ForEach(check);
 
         // The core may apply an event again when it is durable, and by then the application may have changed the object.
         core.AddEvents(rows.ConvertAll(ObjectCopy.Of));

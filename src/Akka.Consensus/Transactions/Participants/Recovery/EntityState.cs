@@ -6,20 +6,12 @@ namespace Akka.Consensus.Transactions;
 
 /// <summary>Builds the state of a <see cref="TransactionalActor{TState}"/> from its snapshot and its events.</summary>
 internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore<TState> core, EntityCode<TState> code,
-    SnapshotVerifier<TState> verifier, OperationAdapters adapters, OwnEventChecks<TState> ownEvents) : IEntityState
+    SnapshotVerifier<TState> verifier, OperationAdapters adapters) : IEntityState
 {
     /// <summary>The first event for which the application has no code.</summary>
     public Type? IgnoredEvent { get; set; }
 
     public IRole Core => core;
-
-    public bool AppliesFormerEvents => actor.AppliesFormerEvents;
-
-    public bool KeepsEvents => actor.KeepsEvents;
-
-    public bool SupportsFormerClass => actor.SupportsFormerClass;
-
-    public bool ExpectsFormerClass => actor.ExpectsFormerClass;
 
     public bool IsAudited => verifier.IsAudited;
 
@@ -42,11 +34,7 @@ internal sealed class EntityState<TState>(IEntityActor<TState> actor, EntityCore
 
     public void Replay(IEvent stored) => core.Recover(stored);
 
-    public void ReplayFormer(object stored)
-    {
-        ownEvents.Replayed(stored);
-        core.Restore(code.ApplyFormer(core.State, stored));
-    }
+    public void ReplayFormer(object stored) => core.Restore(code.ApplyFormer(core.State, stored));
 
     public (RecoveryResult Reading, string? Damage) Complete()
     {

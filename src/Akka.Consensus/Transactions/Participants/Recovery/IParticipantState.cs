@@ -21,16 +21,6 @@ internal interface IEntityState : IParticipantState
     /// <summary>Contains the role, and passes each recovered event on to it.</summary>
     IRole Core { get; }
 
-    /// <summary>Whether a replay of the application's events loses nothing.</summary>
-    bool AppliesFormerEvents { get; }
-
-    bool KeepsEvents { get; }
-
-    bool SupportsFormerClass { get; }
-
-    /// <inheritdoc cref="IEntityActor{TState}.ExpectsFormerClass"/>
-    bool ExpectsFormerClass { get; }
-
     /// <summary>Whether an old snapshot has been checked, so that a new one would save the next check.</summary>
     bool IsAudited { get; }
 
@@ -44,4 +34,18 @@ internal interface IEntityState : IParticipantState
     /// <summary>Ends the replay.</summary>
     /// <returns>How this release has read what was there, and why the snapshot may be wrong; null if it is not.</returns>
     (RecoveryResult Reading, string? Damage) Complete();
+}
+
+/// <summary>What the application says about the events and snapshots that an entity's journal has beside its votes.</summary>
+internal interface IEntityHistory
+{
+    /// <summary>Whether a replay of the application's events loses nothing.</summary>
+    bool AppliesFormerEvents { get; }
+
+    bool KeepsEvents { get; }
+
+    bool SupportsFormerClass { get; }
+
+    /// <summary>Whether an override says that the former class may run. New actors have the default too.</summary>
+    bool ExpectsFormerClass { get; }
 }

@@ -42,7 +42,7 @@ internal sealed class ParticipantRecovery
         _replay = new ReplayCheck(role);
         _adapters = new JournalAdapters(_system, actor);
         _scan = new JournalScan(context, actor);
-        _search = new SnapshotSearch(actor, _scan, () => Entity?.AppliesFormerEvents != false);
+        _search = new SnapshotSearch(actor, _scan, () => History?.AppliesFormerEvents != false);
     }
 
     public required ParticipantChecks Checks { private get; init; }
@@ -55,7 +55,7 @@ internal sealed class ParticipantRecovery
 
     /// <summary>What it may do now. A conversion ends while it runs, and whether it keeps its events may depend on its state.</summary>
     public RecoveryResult Result => IsConverting ? _result.And(RecoveryResult.Converting)
-        : Entity?.KeepsEvents == true ? _result.And(RecoveryResult.KeepsEvents)
+        : History?.KeepsEvents == true ? _result.And(RecoveryResult.KeepsEvents)
         : _result;
 
     /// <summary>What the state lacks that a repair can bring back; null if nothing.</summary>
@@ -77,10 +77,10 @@ internal sealed class ParticipantRecovery
 
     /// <summary>Whether all history is the application's. Its former class may run again, and cannot read a checkpoint.</summary>
     public bool IsConverting =>
-        !HasTransactions && Entity?.SupportsFormerClass == true && (_hasFormerHistory || Entity.AppliesFormerEvents);
+        !HasTransactions && History?.SupportsFormerClass == true && (_hasFormerHistory || History.AppliesFormerEvents);
 
     /// <summary>Whether the application has said that the former class may run, so that the journal must stay readable for it.</summary>
-    public bool AwaitsRollback => IsConverting && Entity!.ExpectsFormerClass;
+    public bool AwaitsRollback => IsConverting && History!.ExpectsFormerClass;
 
     /// <summary>Whether fewer events were replayed than the journal has numbers. The cause may be harmless.</summary>
     private bool HasSkippedNumbers => _replay.Count < _actor.LastSequenceNr;
@@ -97,6 +97,8 @@ internal sealed class ParticipantRecovery
         SnapshotStores.FindWeakness(_system.Settings.Config, _actor.SnapshotPluginId) ?? Checks.SnapshotLoss;
 
     private IEntityState? Entity => State as IEntityState;
+
+    private IEntityHistory? History => _actor as IEntityHistory;
 
     /// <summary>Holds a snapshot back from Akka until it is known to be the right one to begin with.</summary>
     /// <returns>The message for Akka's recovery; null for none.</returns>
@@ -279,9 +281,9 @@ internal sealed class ParticipantRecovery
     /// </summary>
     private bool IsDiscarded()
     {
-        var prunes = !Entity!.KeepsEvents && (_role.StableName is null || _settings.PruneEventsAfter is not null);
+        var prunes = !History!.KeepsEvents && (_role.StableName is null || _settings.PruneEventsAfter is not null);
         var hasNoSnapshot = _actor.SnapshotPluginId != SnapshotStores.None || SnapshotStores.HasNoFiles(_system.Settings.Config);
-        return Entity.AppliesFormerEvents && !HasTransactions && hasNoSnapshot
+        return History.AppliesFormerEvents && !HasTransactions && hasNoSnapshot
             && !_adapters.DropsOwnRows && !(prunes && _replay.Count >= _settings.ParticipantSnapshotInterval);
     }
 

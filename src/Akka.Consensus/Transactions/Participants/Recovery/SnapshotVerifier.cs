@@ -10,8 +10,8 @@ namespace Akka.Consensus.Transactions;
 /// Verifies the state in an entity's snapshots. A new one is read back before it is stored. Releases up to 0.5 did not do that, so one of
 /// theirs is held back until the events before it are replayed.
 /// </summary>
-internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, EntityCode<TState> code, ParticipantWiring wiring,
-    JournalScan scan, ILoggingAdapter log)
+internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Eventsourced persistent, EntityCode<TState> code,
+    ParticipantWiring wiring, JournalScan scan, ILoggingAdapter log)
 {
     private (SnapshotAudit Events, StateFold<TState> Fold)? _audit;
     private bool _isUnverified;
@@ -58,17 +58,17 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
     public StateFold<TState> Read(ParticipantCheckpoint kept, bool ignoresFormerEvents)
     {
         var stored = (TState)wiring.Read(kept.State
-            ?? throw new EntityStateException($"The snapshot of {actor.PersistenceId} has no state, so this actor did not write it."));
+            ?? throw new EntityStateException($"The snapshot of {persistent.PersistenceId} has no state, so this actor did not write it."));
         UnknownMember = wiring.OperationChecks.FindUnknownMember(kept.State, stored!);
         var restored = new StateFold<TState>(stored, isProtected: false);
         if (_audit is not var (events, fold))
             return restored;
         _audit = null;
-        if (events.Reached < actor.LastSequenceNr)
+        if (events.Reached < persistent.LastSequenceNr)
         {
             _isUnverified = true;
             if (events.Failure is { } failure)
-                log.Warning("{0} cannot compare its snapshot with the events before it: {1}", actor.PersistenceId, failure.Message);
+                log.Warning("{0} cannot compare its snapshot with the events before it: {1}", persistent.PersistenceId, failure.Message);
         }
         else if (FindDifference(fold.State, stored) is not { } member)
         {
@@ -76,7 +76,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         }
         else if ((events.HasFormerEvents && !ignoresFormerEvents) || IsLossyCopy(fold.State, stored))
         {
-            log.Warning("{0} recovers from its events, because its snapshot is incomplete: {1} differs.", actor.PersistenceId, member);
+            log.Warning("{0} recovers from its events, because its snapshot is incomplete: {1} differs.", persistent.PersistenceId, member);
             IsAudited = true;
             return fold;
         }
@@ -100,7 +100,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Entit
         }
         catch (Exception unfit)
         {
-            log.Warning("{0} cannot verify its snapshot. {1}", actor.PersistenceId, unfit.Message);
+            log.Warning("{0} cannot verify its snapshot. {1}", persistent.PersistenceId, unfit.Message);
             return "Its snapshot may have lost data, and the earlier events cannot be replayed. Restore them from a backup.";
         }
     }
