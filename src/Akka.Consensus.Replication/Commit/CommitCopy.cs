@@ -120,6 +120,9 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
     private protected override bool Ignores(IMessage message) => base.Ignores(message) || _hasJournal != true
         || (!IsWhole && MayContradictLostVote(message));
 
+    // A blocked transaction must not block the reads of other keys, or those that accept an old value.
+    private protected override bool AwaitsVotes(object message) => false;
+
     private bool MayContradictLostVote(IMessage message) => message switch
     {
         Prepare { Transaction.Protocol: not CommitProtocol.PaxosCommit } => false,

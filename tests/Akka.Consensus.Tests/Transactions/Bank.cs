@@ -48,6 +48,9 @@ public sealed class Bank(string name) : TransactionalActor<ImmutableDictionary<s
     protected override object ResultOf(ImmutableDictionary<string, long> state, object operation) =>
         state.GetValueOrDefault(((Move)operation).Account);
 
+    // These meet undecided votes, as a message does that has waited for an earlier one.
+    private protected override bool AwaitsVotes(object message) => message is not (PayIn or Fail or GetIncarnation);
+
     protected override void OnMessage(object message)
     {
         switch (message)

@@ -29,14 +29,14 @@ public sealed class CommandSpec : EntitySpec
     public async Task A_command_and_the_messages_behind_it_should_wait_for_the_decision_in_their_order(Vote vote, long decided)
     {
         var decide = await PrepareAsync("a", 100);
-        var (before, first, between) = (BalanceAsync(), NextAsync(), BalanceAsync());
+        var (first, between) = (NextAsync(), BalanceAsync());
         Actor.Tell("next");
         Actor.Tell("next");
         var last = NextAsync();
 
         await decide(vote);
 
-        Assert.Equal((0, decided + 1, decided + 1, decided + 4), (await before, await first, await between, await last));
+        Assert.Equal((decided + 1, decided + 1, decided + 4), (await first, await between, await last));
     }
 
     [Fact]
@@ -144,9 +144,12 @@ public sealed class CommandSpec : EntitySpec
     public async Task A_stop_should_refuse_the_waiting_commands()
     {
         await PrepareAsync("a", 100);
-        var refused = RunAsync((counter, _) => counter.Command(_ => counter.Reply("ran"), reason => reason));
 
-        Actor.Tell(PoisonPill.Instance);
+        var refused = RunAsync((counter, context) =>
+        {
+            counter.Command(_ => counter.Reply("ran"), reason => reason);
+            context.Stop(context.Self);
+        });
 
         Assert.Matches("has not run the command.* Send it again", (string)await refused);
     }

@@ -114,6 +114,8 @@ public sealed class CommitHookSpec(TransactionNode node) : IClassFixture<Transac
         protected override void OnCommitted(CommittedOperation committed) =>
             Note($"{committed.TransactionId}: {((Move)committed.Operation).Amount}, {State}");
 
+        private protected override bool AwaitsVotes(object message) => message is not "is held";
+
         protected override void OnMessage(object message)
         {
             var sender = Sender;

@@ -48,6 +48,9 @@ internal class ConvertedCounter(string id) : TransactionalActor<long>(0)
     // An override that only reports, as is usual in a persistent actor.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => _others.Add(cause);
 
+    // These meet undecided votes, as a message does that has waited for an earlier one.
+    private protected override bool AwaitsVotes(object message) => message is "balance";
+
     protected override void OnMessage(object message)
     {
         switch (message)

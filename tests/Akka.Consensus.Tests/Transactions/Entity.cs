@@ -46,6 +46,9 @@ internal class Entity<T>(string id, Rules<T> rules) : TransactionalActor<T>(rule
     protected override T Apply(T state, object operation) =>
         operation is Move move ? rules.Apply(rules.UsesProperty ? State : state, move) : state;
 
+    // These meet undecided votes, as a message does that has waited for an earlier one.
+    private protected override bool AwaitsVotes(object message) => message is string;
+
     protected override void OnMessage(object message)
     {
         var sender = Sender;

@@ -164,6 +164,8 @@ public sealed class ReleasedPruningSpec : TestBed
 
         protected override object ResultOf(Balance state, object operation) => new Slip(id, 0);
 
+        private protected override bool AwaitsVotes(object message) => message is not "is held";
+
         protected override void OnMessage(object message) => Sender.Tell(message is "is held" ? IsHeld : State);
     }
 }

@@ -94,6 +94,8 @@ public sealed class ReleasedTransactionsSpec : TestBed
 
         protected override long Apply(long state, object operation) => state + (long)operation;
 
+        private protected override bool AwaitsVotes(object message) => message is not "is held";
+
         protected override void OnMessage(object message) => Sender.Tell(message is "is held" ? IsHeld : State);
     }
 }

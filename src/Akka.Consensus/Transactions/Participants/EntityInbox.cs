@@ -29,7 +29,7 @@ internal sealed class EntityInbox<TState>(IActorContext context, Eventsourced ac
     public static object Unwrap(object message) => message is WaitingCommand { HasRun: true, Message: { } stashed } ? stashed : message;
 
     /// <returns>What to do in place of handling the message; null if it may be handled.</returns>
-    public Action? Divert(object message)
+    public Action? Divert(object message, bool awaitsVotes)
     {
         if (message is ReleaseDue)
             return Release;
@@ -38,6 +38,8 @@ internal sealed class EntityInbox<TState>(IActorContext context, Eventsourced ac
         var isStop = message is HiddenPill || (isMovable && MovableParticipants.IsStoppedBy(context.Sender, context.Self));
         IsStopping |= isStop;
         var arrival = gate.Register(message, context.Sender, isStop);
+        if (!awaitsVotes && !isStop)
+            arrival = arrival with { LastVote = 0 };
         return !gate.MayPass(arrival) ? () => Hold(arrival)
             : message is HiddenPill ? () => context.Stop(context.Self)
             : null;

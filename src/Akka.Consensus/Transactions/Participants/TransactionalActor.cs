@@ -378,7 +378,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
         message = EntityInbox<TState>.Unwrap(message);
         var isOwn = IsRecovering || message is Packet or ParticipantTimers.Due or IJournalResponse or RecoveryTick;
-        var isHandled = !isOwn && _inbox.Divert(message) is { } substitute
+        var isHandled = !isOwn && _inbox.Divert(message, AwaitsVotes(message)) is { } substitute
             ? RunInstead(message, substitute)
             : base.AroundReceive(delivered => Deliver(receive, delivered), message);
         if (_inbox.IsHolding || OwnJournal.IsAwaited)
@@ -386,6 +386,9 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         _inbox.AnnounceRelease();
         return isHandled;
     }
+
+    /// <summary>False treats a message as if it had arrived before all open votes. Its handler must then check the keys itself.</summary>
+    private protected virtual bool AwaitsVotes(object message) => true;
 
     // Even a no vote is a row that the former class cannot read.
     private protected override bool Ignores(IMessage message)
