@@ -8,8 +8,8 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>Adds to an account, or withdraws from it if the amount is negative.</summary>
 public sealed record Move(string Account, long Amount);
 
-/// <summary>Requests the balance of an account.</summary>
-public sealed record GetBalance(string Account);
+/// <summary>Requests the balance of an account. An early request has arrived before the undecided votes.</summary>
+public sealed record GetBalance(string Account, bool IsEarly = false);
 
 /// <summary>Deposits outside any transaction.</summary>
 public sealed record PayIn(string Account, long Amount);
@@ -49,7 +49,8 @@ public sealed class Bank(string name) : TransactionalActor<ImmutableDictionary<s
         state.GetValueOrDefault(((Move)operation).Account);
 
     // These meet undecided votes, as a message does that has waited for an earlier one.
-    private protected override bool AwaitsVotes(object message) => message is not (PayIn or Fail or GetIncarnation);
+    private protected override bool AwaitsVotes(object message) =>
+        message is not (PayIn or Fail or GetIncarnation or GetBalance { IsEarly: true });
 
     protected override void OnMessage(object message)
     {

@@ -58,7 +58,7 @@ internal class ConvertedCounter(string id) : TransactionalActor<long>(0)
             case "next":
                 Next();
                 break;
-            case "balance":
+            case "balance" or "peek":
                 Reply(State);
                 break;
             case "others":

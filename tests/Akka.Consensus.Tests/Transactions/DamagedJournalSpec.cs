@@ -66,7 +66,7 @@ public sealed class DamagedJournalSpec(TransactionNode node) : EntitySpec(node)
         var committing = Node.Begin(new() { Protocol = CommitProtocol.TwoPhase }, (Actor, new Move("a", 1)), (gate, 1))
             .CommitAsync(Patience);
         await UntilAsync(() => Node.CountEvents(Id) == 1);
-        await BalanceAsync();
+        await PeekAsync();
         await Node.CrashAsync(Actor);
         DeleteFirstEvent();
         gate.Tell(Vote.Yes);

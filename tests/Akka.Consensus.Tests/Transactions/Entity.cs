@@ -47,7 +47,7 @@ internal class Entity<T>(string id, Rules<T> rules) : TransactionalActor<T>(rule
         operation is Move move ? rules.Apply(rules.UsesProperty ? State : state, move) : state;
 
     // These meet undecided votes, as a message does that has waited for an earlier one.
-    private protected override bool AwaitsVotes(object message) => message is string;
+    private protected override bool AwaitsVotes(object message) => message is string and not "peek";
 
     protected override void OnMessage(object message)
     {

@@ -48,6 +48,9 @@ public abstract class EntitySpec(TransactionNode node) : IClassFixture<Transacti
 
     private protected Task<long> BalanceAsync() => Actor.Ask<long>("balance", Patience);
 
+    /// <summary>The balance for a message that has arrived before the undecided votes.</summary>
+    private protected Task<long> PeekAsync() => Actor.Ask<long>("peek", Patience);
+
     private protected async Task AssertShowsNoStateAsync(IActorRef? actor = null) => Assert.Matches("cannot read its state",
         (await Assert.ThrowsAsync<InvalidOperationException>(() => (actor ?? Actor).Ask<long>("balance", Patience))).Message);
 

@@ -113,7 +113,7 @@ public sealed class PersistentHabitsSpec(TransactionNode node) : EntitySpec(node
         await StartAsync(Sum);
         await ChangeAsync(2);
         var decide = await PrepareAsync("a", 40);
-        await BalanceAsync();
+        await PeekAsync();
 
         RunAsAkka(saves ? entity => entity.SaveSnapshot("own") : entity => entity.DeleteMessages(entity.LastSequenceNr));
 

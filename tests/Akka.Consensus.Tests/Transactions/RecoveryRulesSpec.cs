@@ -67,7 +67,7 @@ public sealed class RecoveryRulesSpec(TransactionNode node) : EntitySpec(node)
         await StoreAsync(new PayIn("", 100), Change(-100));
         await StartAsync(Converted);
         var decide = await PrepareAsync("a", 7);
-        await BalanceAsync();
+        await PeekAsync();
         Node.Execute($"DELETE FROM journal WHERE persistence_id = '{Id}' AND sequence_number <= 2");
         if (found != "no snapshot")
             await StoreSnapshotAsync(1, found == "an older snapshot" ? CheckpointOf(100L) : new PayIn("", 100));

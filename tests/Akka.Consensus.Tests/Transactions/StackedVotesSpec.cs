@@ -56,7 +56,7 @@ public sealed class StackedVotesSpec(TransactionNode node) : IClassFixture<Trans
         Assert.All(await Task.WhenAll(deposit, stacked), outcome => Assert.IsType<Committed>(outcome));
     }
 
-    private static Task<long> BalanceAsync(IActorRef bank) => bank.Ask<long>(new GetBalance("ada"), Patience);
+    private static Task<long> BalanceAsync(IActorRef bank) => bank.Ask<long>(new GetBalance("ada", IsEarly: true), Patience);
 
     private Task<TransactionOutcome> WithdrawAsync(IActorRef bank, long amount) =>
         node.Begin(new(), (bank, new Move("ada", -amount))).ExecuteAsync(Patience);

@@ -43,7 +43,7 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
         Start();
         await PrepareAsync("a", 40);
         Run(counter => counter.Change(2, () => { }));
-        await UntilAsync(async () => await BalanceAsync() == 2);
+        await UntilAsync(async () => await PeekAsync() == 2);
 
         Actor.Tell(new Action<ConvertedCounter, IActorContext>((counter, context) =>
         {
