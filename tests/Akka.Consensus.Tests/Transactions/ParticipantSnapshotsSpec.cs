@@ -177,6 +177,20 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         Assert.False(plan.TryBegin(outcomes: 128));
     }
 
+    [Theory]
+    [InlineData(0, 1000, 1000)]
+    [InlineData(4000, 4000, 2500)]
+    [InlineData(0, 10_000, 4500)]
+    public void Large_snapshots_should_be_less_frequent(int receipts, int outcomes, int expected)
+    {
+        var (plan, events) = (new SnapshotSchedule(1000, _ => { }, _ => { }), 0);
+
+        for (; !plan.TryBegin(receipts, outcomes); events++)
+            plan.Stored();
+
+        Assert.Equal(expected, events);
+    }
+
     [Fact]
     public void Pruning_should_continue_in_steps_where_it_has_stopped()
     {

@@ -65,13 +65,15 @@ internal sealed class SnapshotSchedule(int? interval, Action<long> deleteEvents,
     public void Hasten() => _events = Math.Max(_events, interval.GetValueOrDefault() - 1);
 
     /// <summary>Whether a snapshot is due. If so, it counts as in progress from now on.</summary>
-    /// <param name="receipts">Each snapshot has them all, so with many of them snapshots are less frequent.</param>
+    /// <param name="receipts">Each snapshot has all receipts and outcomes, so with many of them snapshots are less frequent.</param>
     /// <param name="outcomes">If most outcomes and receipts have expired, a smaller snapshot is due, for a faster start.</param>
     /// <param name="isRequested">Whether somebody waits for a snapshot.</param>
     public bool TryBegin(int receipts = 0, int outcomes = 0, bool isRequested = false)
     {
         var hasShrunk = _hasLaterEvent && _entries >= (2 * (receipts + outcomes)) + MinSaving;
-        var isDue = hasShrunk || (_events >= interval && _events >= receipts / 4);
+
+        // An outcome takes twice the bytes of a receipt. Snapshots of a fixed interval would take a tenth of a busy entity's rate.
+        var isDue = hasShrunk || (_events >= interval && _events >= (receipts + (2 * Math.Max(0, outcomes - MinSaving))) / 4);
         if (_isUnderWay || !(isRequested || (isDue && interval is not null)))
             return false;
         (_isUnderWay, _events) = (true, 0);
