@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
@@ -14,18 +15,22 @@ internal sealed class ParticipantWiring
 {
     // The other half is for the application, and for the garbage collector's work.
     private static readonly double RoomForIds = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2.0;
+
+    // By actor, so that a new instance replaces the old one's share. An override of PreRestart can skip Leave.
+    private static readonly ConditionalWeakTable<IActorRef, StrongBox<long>> BytesOfActors = [];
     private static long _bytesOfProcess;
 
     private readonly Consensus _consensus;
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _self;
+    private readonly StrongBox<long> _bytes;
     private bool _isListed;
-    private long _bytes;
 
     public ParticipantWiring(IActorContext context)
     {
         _system = (ExtendedActorSystem)context.System;
         _consensus = Consensus.Get(_system);
+        _bytes = BytesOfActors.GetOrCreateValue(context.Self);
         Active = ActiveTransactions.Get(_system);
         Name = NameOf(_system, context.Self);
         StableName = MovableParticipants.NameOf(context.Self);
@@ -78,7 +83,7 @@ internal sealed class ParticipantWiring
 
     /// <inheritdoc cref="ParticipantRole.ShareMemory"/>
     public double ShareMemory(long bytes) =>
-        Interlocked.Add(ref _bytesOfProcess, bytes - Interlocked.Exchange(ref _bytes, bytes)) / RoomForIds;
+        Interlocked.Add(ref _bytesOfProcess, bytes - Interlocked.Exchange(ref _bytes.Value, bytes)) / RoomForIds;
 
     /// <summary>The participant stops or restarts.</summary>
     public void Leave()
