@@ -135,7 +135,8 @@ public sealed class DoubtfulEntitySpec(TransactionNode node) : EntitySpec(node)
     {
         await RestartAsync<ConvertedCounter>();
 
-        await RunAsync(counter => counter.Command(turn => turn.Persist(new Tagged(new PayIn("", 1), ["paid"]), _ => counter.Reply("done"))));
+        await RunAsync(counter =>
+            counter.Command(turn => turn.Persist(new Tagged(new PayIn("", 1), ["paid"]), _ => counter.Reply("done"))));
 
         Assert.IsType<Committed>(await Node.CommitAsync((Actor, new Move("a", 1))));
     }

@@ -367,7 +367,8 @@ public sealed class MessageGateSpec(TransactionNode node) : IClassFixture<Transa
 
         private bool Delay(object packet, Decide decide)
         {
-            if (script.Decisions.TryPeek(out var first) && ((Decide)((Packet)first.Message).Message).Transaction.Id == decide.Transaction.Id)
+            if (script.Decisions.TryPeek(out var first) && first.Message is Packet { Message: Decide known }
+                && known.Transaction.Equals(decide.Transaction))
                 return true;
             script.Decisions.Enqueue(new Envelope(packet, Sender));
             if (script.Decisions.Count == 2 && script.Decisions.TryDequeue(out first))

@@ -120,7 +120,8 @@ public sealed class ParticipantDurabilitySpec(PostgresServer server) : TestBed, 
 
         Assert.IsType<Committed>(await PayAsync(BankOf("first")));
 
-        using var connection = new Microsoft.Data.Sqlite.SqliteConnection(SqliteDatabase());
+        // A pooled connection that has not read since the switch would report the former mode.
+        using var connection = new Microsoft.Data.Sqlite.SqliteConnection($"{SqliteDatabase()};Pooling=False");
         await connection.OpenAsync();
         Assert.Equal("wal", connection.Query("PRAGMA journal_mode"));
     }

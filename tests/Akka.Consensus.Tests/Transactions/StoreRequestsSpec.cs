@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
-using Akka.Event;
 using Akka.Persistence;
 using Xunit;
 
@@ -85,7 +84,8 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
         Run(counter => counter.DeleteSnapshot(1));
         await NextAsync<DeleteSnapshotSuccess>();
 
-        await AssertHealthyAsync(Converted, 2);
+        await StartAsync(Converted);
+        Assert.Equal((2, null), (await PeekAsync(), Problem));
         Node.Execute($"UPDATE snapshot SET persistence_id = 'away' WHERE persistence_id = '{Id}'");
         await StartAsync(Converted);
         Assert.Matches("accept-missing-events", await ChangeAsync(1));
@@ -250,24 +250,6 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
         Assert.DoesNotContain(Actor, senders);
     }
 
-    [Fact]
-    public async Task A_stop_that_overtakes_a_snapshot_should_cause_a_warning()
-    {
-        var log = new RecordedLog(System);
-        await RestartAsync<Overtaken>();
-
-        Run(counter =>
-        {
-            counter.Change(1, () => { });
-            counter.SaveSnapshot("own");
-
-            // As Context.Stop does. System.Stop asks the guardian, and the write may end before the guardian acts.
-            ((IInternalActorRef)Actor).Stop();
-        });
-
-        await log.FirstAsync<Warning>("Overtaken was stopped before");
-    }
-
     private async Task ErasureAsync() =>
         await Assert.IsAssignableFrom<Task>(await _replies.Reader.ReadAsync().AsTask().WaitAsync(Patience)).WaitAsync(Patience);
 
@@ -295,9 +277,6 @@ public sealed class StoreRequestsSpec(TransactionNode node) : EntitySpec(node)
                 base.OnMessage(message);
         }
     }
-
-    /// <summary>A process warns only once for each class.</summary>
-    private sealed class Overtaken(string id) : ConvertedCounter(id);
 
     /// <summary>Like an actor that answers each message that it does not know.</summary>
     private sealed class Answering(string id, ConcurrentQueue<IActorRef> senders) : ConvertedCounter(id)

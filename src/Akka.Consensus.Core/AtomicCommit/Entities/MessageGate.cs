@@ -99,7 +99,8 @@ internal class MessageGate<TState>(EntityCore<TState> entity, TimeSpan commandTi
     }
 
     /// <summary>Whether <see cref="Release"/> has anything to do.</summary>
-    public bool IsDue(TimeSpan now) => MayResumePostponed || (HasCommands ? IsTurnDue(now) : _messages is [var first, ..] && IsReady(first));
+    public bool IsDue(TimeSpan now) =>
+        MayResumePostponed || (HasCommands ? IsTurnDue(now) : _messages is [var first, ..] && IsReady(first));
 
     /// <summary>What the shell must put at the front of the mailbox. A <see cref="TurnEnded"/> gets this sender.</summary>
     public List<Arrival> Release(TimeSpan now, object self)

@@ -49,7 +49,7 @@ internal sealed class EntityInbox<TState>(IActorContext context, Eventsourced ac
         Submit(new WaitingCommand(this, handler, refusal, journal.IsInCallback ? null : CurrentMessage,
             HasSender: !reports.IsInHook && IsOtherActor(context.Sender)));
 
-    /// <summary>Call it after each message. Akka delivers a returned message only after a handler, so a signal does the returning.</summary>
+    /// <summary>Call it after each message. Akka delivers returned messages only after a handler, so a signal returns them.</summary>
     public void AnnounceRelease()
     {
         if (_isAnnounced || !gate.IsDue(Clock.Now))

@@ -21,8 +21,6 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
 
     public ParticipantProblems Problems { get; } = ParticipantProblems.Of(context.System);
 
-    public bool HasFailed { get; private set; }
-
     public bool IsInHook { get; private set; }
 
     private string Id => actor.PersistenceId;
@@ -35,7 +33,6 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
     /// <returns>Whether to log that.</returns>
     public bool Failed(bool isWrite, Exception cause)
     {
-        HasFailed = true;
         _failures.Add(Name, isWrite, cause, isLasting: cause is EntityStateException || ParticipantFailures.IsAboutData(cause));
         return _logLimit.TryPass(isWrite ? "failed write" : "failed recovery", Id);
     }

@@ -74,7 +74,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         {
             ArgumentNullException.ThrowIfNull(newEvent);
             if (!_appliesFormerEvents)
-                throw new InvalidOperationException($"{GetType().Name} must override ApplyFormerEvent, which applies its commands' events.");
+                throw new InvalidOperationException($"{GetType().Name} must override ApplyFormerEvent, which applies its own events.");
             adapters.Rehearse(newEvent);
         }
     }
@@ -195,7 +195,8 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// </summary>
     /// <remarks>
     /// A crash or a lost lease can skip the call, and so can <c>Context.Stop</c> before a <see cref="TryChange"/> is done. So
-    /// restart timers in <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/> for work that must not be lost.
+    /// restart timers in <see cref="ParticipantActor.Recovered"/>, and use <see cref="CommittedOperations"/> for work that must not be
+    /// lost.
     /// <para>It runs at most once for each operation, in the order of their effects. A transaction that was undecided during a recovery
     /// gets its call later. The actor's transactions wait while this method runs.</para>
     /// </remarks>

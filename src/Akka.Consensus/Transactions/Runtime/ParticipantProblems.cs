@@ -36,8 +36,6 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
             _degrades[problem] = true;
     }
 
-    public bool IsReported(string problem) => _degrades.ContainsKey(problem);
-
     public void Resolve(string problem) => _degrades.TryRemove(problem, out _);
 
     /// <summary>Records the problem of one participant, which logs it by itself. Only the latest participants are kept.</summary>

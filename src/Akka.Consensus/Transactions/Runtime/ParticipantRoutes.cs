@@ -22,7 +22,7 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
     private readonly ConcurrentDictionary<string, (NodeAddress Process, TimeSpan Until)> _hosts = new();
     private readonly ConcurrentDictionary<string, (IActorRef Actor, TimeSpan Until)> _inquirers = new();
 
-    /// <summary>The entities of this process that have voted. A decision goes to them directly, also while their shard stops them.</summary>
+    /// <summary>The local entities that have voted. A decision goes to them directly, also while their shard stops them.</summary>
     public ConcurrentDictionary<string, IActorRef> Running { get; } = new();
 
     /// <summary>Records the process from which an entity or a singleton has sent a message.</summary>

@@ -16,6 +16,6 @@ internal static partial class Inventory
             journalBuilder: journal => journal.AddWriteEventAdapter<StockTagger>("stock", [typeof(Adjusted)]))
         .WithJsonSerializer<IStockData>(identifier: 7002)       // keep the serializer that your events already have
         .WithShardRegion<Stock>("product", propsOfProduct, HashCodeMessageExtractor.Create(maxNumberOfShards: 50, _ => null),
-            new ShardOptions { Role = "stock", StateStoreMode = StateStoreMode.DData, HandOffStopMessage = new StopProduct() });
+            new ShardOptions { Role = "stock", StateStoreMode = StateStoreMode.DData });
     // sample end
 }

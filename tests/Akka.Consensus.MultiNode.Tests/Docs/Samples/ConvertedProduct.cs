@@ -24,8 +24,6 @@ internal static partial class Inventory
         {
             if (message is Adjust command)
                 Handle(command);
-            else if (message is StopProduct)
-                Context.Stop(Self);
         }
 
         private void Handle(Adjust command) => RunCommand(turn =>

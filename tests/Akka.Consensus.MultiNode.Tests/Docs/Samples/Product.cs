@@ -12,7 +12,6 @@ internal static partial class Inventory
     public sealed record Adjust(int Quantity) : IStockData;                     // the command
     public sealed record Adjusted(int Number, int Quantity) : IStockData;       // its event, and its reply
     public sealed record OutOfStock : IStockData;
-    public sealed record StopProduct : IStockData;
 
     public sealed record Stock(int Count, int LastNumber) : IStockData
     {
@@ -36,7 +35,6 @@ internal static partial class Inventory
             Recover<Adjusted>(e => _state = _state.After(e));
             Recover<SnapshotOffer>(offer => _state = offer.Snapshot as Stock ?? _state);
             Command<Adjust>(Handle);
-            Command<StopProduct>(_ => Context.Stop(Self));
             Command<SaveSnapshotSuccess>(_ => { });
         }
 

@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions.Requests;
 
-/// <summary>T10: a message that reaches an entity right after a caller's answer sees the commit, and no message overtakes another.</summary>
+/// <summary>T10: a message to an entity right after a caller's answer sees the commit, and no message overtakes another.</summary>
 internal sealed class EarlyReads(Shop shop) : Observer
 {
     public const string Oracle = "T10";
@@ -39,7 +39,9 @@ internal sealed class EarlyReads(Shop shop) : Observer
     /// <summary>The caller sends its message again to each new instance.</summary>
     public override void Stepped(RoleHost role)
     {
-        foreach (var read in _reads.FindAll(read => read.Entity.Host == role && role.Core is not null && read.SentTo != read.Entity.Commands))
+        if (role.Core is null)
+            return;
+        foreach (var read in _reads.FindAll(read => read.Entity.Host == role && read.SentTo != read.Entity.Commands))
         {
             read.SentTo = read.Entity.Commands;
             read.SentTo.Submit(new EntityCommands.Query($"read-after-{read.Id}", World.Schedule.Now, state => Check(read, state)));

@@ -44,7 +44,9 @@ internal sealed class EntityCommands(RoleHost host, EntityCore<WriteHistory> ent
         if (_isScheduled || !HasWork)
             return;
         _isScheduled = true;
-        World.Schedule.After(1, () => host.Node.Run(() =>
+
+        // The actor's signal for a release passes its mailbox, so other messages may come first.
+        World.Schedule.After(_mailbox.Count > 0 ? 1 : Schedule.Second / 200, () => host.Node.Run(() =>
         {
             _isScheduled = false;
             if (host.Incarnation == _incarnation && HasWork)

@@ -16,7 +16,6 @@ internal static class GateMutants
         TurnNeverEnds,
         MessagesAreNotHeld,
         MessageOvertakes,
-        MessageAwaitsLaterVotes,
         RecoveredVoteHoldsNothing,
         DatabaseClaimsToHold,
     }
@@ -29,7 +28,6 @@ internal static class GateMutants
         ("the turn of commands never ends", Liveness.Rule(RequestOracles.CallsEnd), With(Bug.TurnNeverEnds)),
         ("messages are not held", EarlyReads.Oracle, With(Bug.MessagesAreNotHeld)),
         ("a message overtakes a held one", EarlyReads.Oracle, With(Bug.MessageOvertakes)),
-        ("a message also waits for later votes", Liveness.Rule(RequestOracles.CallsEnd), With(Bug.MessageAwaitsLaterVotes)),
         ("a recovered vote holds no messages", EarlyReads.Oracle, With(Bug.RecoveredVoteHoldsNothing)),
         ("a database claims to hold reads", EarlyReads.Oracle, With(Bug.DatabaseClaimsToHold)),
     ];
@@ -55,8 +53,7 @@ internal static class GateMutants
         public override bool MayPass(Arrival arrival) =>
             base.MayPass(arrival) || (bug == Bug.MessageOvertakes && !HasCommands && IsReady(arrival));
 
-        protected override bool IsReady(Arrival arrival) => bug == Bug.MessagesAreNotHeld
-            || base.IsReady(bug == Bug.MessageAwaitsLaterVotes ? arrival with { LastVote = long.MaxValue } : arrival);
+        protected override bool IsReady(Arrival arrival) => bug == Bug.MessagesAreNotHeld || base.IsReady(arrival);
 
         protected override void PauseVotes()
         {

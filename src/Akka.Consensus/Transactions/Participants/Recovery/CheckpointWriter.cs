@@ -54,9 +54,6 @@ internal sealed class CheckpointWriter
     /// <summary>Takes the responses to the requests of others.</summary>
     public Action<object>? OnOtherResponse { get; set; }
 
-    /// <summary>Whether somebody waits for a snapshot that has not been sent to the store.</summary>
-    public bool IsAwaited => _requests.Count > 0 || (_served.Count > 0 && _saving is null);
-
     /// <summary>Makes a snapshot due, which has all events stored so far.</summary>
     public void Request(Action<ISnapshotResponse> done) => _requests.Add(done);
 
