@@ -70,7 +70,7 @@ internal sealed class ConsensusSettings
         ClientTick = Positive(config, "client.tick-interval");
         Client = CoreSettings.OfClient(config);
         Seats = SeatOptions.Read(config, Client.ClockDrift);
-        Commit = CoreSettings.OfTransactions(config, RequestTimeout, Limits.OperatorSecret);
+        Commit = CoreSettings.OfTransactions(config, RequestTimeout, Limits.OperatorSecret) with { AreVotersTemporary = IsForDevelopment };
         RefusesDroppedData = config.GetSwitch("transactions.refuse-dropped-data", Section);
         TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");

@@ -43,6 +43,9 @@ internal sealed record CommitSettings
     /// <summary>How long a client's answer waits for the participants to carry out the decision.</summary>
     public TimeSpan MaxAnswerDelay { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>Whether the voters' journals end with their processes. Then only the participants can make a commit durable.</summary>
+    public bool AreVotersTemporary { get; init; }
+
     /// <summary>How long a transaction has to end by itself before it is handed over.</summary>
     public TimeSpan HandOverDelay { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -78,7 +78,8 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// Whether the client's answer need not wait for the acknowledgements. Nothing keeps a reader from an external resource. And a client
     /// whose transactions do not wait for keys needs them to be free for its next one.
     /// </summary>
-    private bool AnswersEarly => Decision == AtomicCommit.Decision.Commit && Request is not null && !_holdsReads.Contains(false);
+    private bool AnswersEarly =>
+        Decision == AtomicCommit.Decision.Commit && Request is not null && !_holdsReads.Contains(false) && !settings.AreVotersTemporary;
 
     /// <summary>The participant whose vote aborts the transaction.</summary>
     protected string? Objector { private get; set; }
