@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.AtomicCommit.Requests;
 using Xunit;
 
@@ -284,6 +285,17 @@ public sealed class ReceiptsSpec
         Assert.Equal([(Receipt.DroppedResult, null), (null, OldId.Refusal)],
             kept.Receipts.OrderBy(receipt => receipt.Key).Select(receipt => (receipt.Result, receipt.Refusal)));
         Assert.Equal([null, null], kept.Ended.Select(outcome => outcome.Reason));
+    }
+
+    [Fact]
+    public void A_participant_that_may_have_lost_rows_should_not_speak_for_the_others()
+    {
+        var (entity, effects) = (NewEntity(Settings), new Effects());
+        entity.RefuseWork(RecoveryResult.Doubtful("It lacks events."));
+
+        entity.Receive(TimeSpan.Zero, Voter, new ReceiptQuery(new ClientId("c"), 1, Key: 1, IsFenced: false), effects);
+
+        Assert.False(effects.Items.Select(effect => effect.Message).OfType<ReceiptReport>().Single().RemembersAll);
     }
 
     [Fact]

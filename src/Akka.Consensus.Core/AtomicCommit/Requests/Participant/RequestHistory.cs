@@ -113,7 +113,7 @@ internal sealed class RequestHistory(ParticipantRole role, CommitSettings settin
             effects.SendWhenDurable(from, new ReceiptReport(query.Client, query.Number, Receipts.Find(query.Key))
             {
                 Barrier = query.BarrierSeed is null ? 0 : _barriers.TokenOf(query.Key),
-                RemembersAll = Receipts.RemembersAll(now + WallClockOffset),
+                RemembersAll = role.Objection is null && Receipts.RemembersAll(now + WallClockOffset), // a doubt may mean lost rows
             });
         }
 
