@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Actor.Scheduler;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
 
@@ -40,7 +41,7 @@ internal sealed record HiddenPill : Event.IDeadLetterSuppression
         public bool TryDequeue(out Envelope envelope)
         {
             var hasMessage = inner.TryDequeue(out envelope);
-            if (envelope.Message is PoisonPill)
+            if (envelope.Message is PoisonPill or IScheduledTellMsg { Message: PoisonPill })
                 envelope = new Envelope(new HiddenPill(), envelope.Sender);
             return hasMessage;
         }

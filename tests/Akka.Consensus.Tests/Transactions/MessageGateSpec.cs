@@ -110,6 +110,46 @@ public sealed class MessageGateSpec(TransactionNode node) : IClassFixture<Transa
     }
 
     [Fact]
+    public async Task A_single_unstashed_message_should_come_before_the_held_ones()
+    {
+        await StartAsync();
+        Tell("close", "first", "never");
+        var gate = await VoteAsync("a");
+        Tell("open for one", "second");
+        await CommitAsync("b");
+
+        gate.Tell(Vote.Yes);
+
+        await AssertSeenAsync("close", "open for one", "first", "second");
+    }
+
+    [Fact]
+    public async Task A_failed_callback_should_not_strand_a_message_if_the_supervisor_resumes()
+    {
+        var parent = node.System.ActorOf(Props.Create(() => new Resumer(Props.Create(() => new Listener(_id, _script)))));
+        _entity = await parent.Ask<IActorRef>("child", Patience);
+        await _entity.Ask<long>("balance", Patience);
+
+        Tell("command in a failing callback");
+
+        await AssertSeenAsync("command in a failing callback", "next command");
+    }
+
+    [Fact]
+    public async Task A_scheduled_PoisonPill_should_wait_for_held_messages()
+    {
+        await StartAsync();
+        var gate = await VoteAsync("a");
+        Tell("first");
+        var scheduler = node.System.Scheduler;
+        scheduler.ScheduleTellOnce(TimeSpan.Zero, _entity, PoisonPill.Instance, ActorRefs.NoSender);
+        scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(50), gate, Vote.Yes, ActorRefs.NoSender);
+
+        await _entity.WatchAsync().WaitAsync(Patience);
+        Assert.Equal(["first"], _script.Seen);
+    }
+
+    [Fact]
     public async Task A_restart_should_keep_the_order_of_held_messages()
     {
         await StartAsync();
@@ -341,7 +381,7 @@ public sealed class MessageGateSpec(TransactionNode node) : IClassFixture<Transa
                 return;
             }
 
-            if (_isClosed && message is not "open")
+            if (_isClosed && message is not ("open" or "open for one"))
             {
                 Stash.Stash();
                 return;
@@ -351,6 +391,10 @@ public sealed class MessageGateSpec(TransactionNode node) : IClassFixture<Transa
             _isClosed = message is "close";
             if (message is "open")
                 Open();
+            if (message is "open for one")
+                Stash.Unstash();
+            if (message is "command in a failing callback")
+                RunCommand(turn => turn.Persist("noted", _ => FailAfterCommand()));
             if (message is "command")
                 RunCommand(turn => turn.Persist("noted", _ => script.Seen.Enqueue("stored")));
             if (message is "stop")
@@ -363,6 +407,12 @@ public sealed class MessageGateSpec(TransactionNode node) : IClassFixture<Transa
         {
             _isClosed = false;
             Stash.UnstashAll();
+        }
+
+        private void FailAfterCommand()
+        {
+            RunCommand(_ => script.Seen.Enqueue("next command"));
+            throw new InvalidOperationException("asked to fail");
         }
 
         private bool Delay(object packet, Decide decide)
@@ -388,6 +438,13 @@ public sealed class MessageGateSpec(TransactionNode node) : IClassFixture<Transa
             Script.Seen.Enqueue($"hook {committed.Operation}");
             Open();
         }
+    }
+
+    private sealed class Resumer(Props child) : UntypedActor
+    {
+        protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Resume);
+
+        protected override void OnReceive(object message) => Sender.Tell(Context.ActorOf(child));
     }
 
     private sealed class Basket(string id, ConcurrentQueue<string> seen) : TransactionalActor<List<string>>([])

@@ -145,7 +145,7 @@ internal sealed class EntityInbox<TState>(IActorContext context, Eventsourced ac
         {
             var ofApplication = actor.Stash ?? context.CreateStash(actor.GetType());
             actor.Stash = context.CreateStash(actor.GetType());
-            (_stash, actor.Stash) = (actor.Stash, ofApplication);
+            (_stash, actor.Stash) = (actor.Stash, new OrderedStash(ofApplication));
         }
 
         _stash.Prepend(held.Select(arrival => new Envelope(arrival.Message, (IActorRef)arrival.Sender)));

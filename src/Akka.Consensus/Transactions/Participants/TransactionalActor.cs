@@ -379,13 +379,18 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
 
         message = EntityInbox<TState>.Unwrap(message);
         var isOwn = IsRecovering || message is Packet or ParticipantTimers.Due or IJournalResponse or RecoveryTick;
-        var isHandled = !isOwn && _inbox.Divert(message, AwaitsVotes(message)) is { } substitute
-            ? RunInstead(message, substitute)
-            : base.AroundReceive(delivered => Deliver(receive, delivered), message);
-        if (_inbox.IsHolding || OwnJournal.IsAwaited)
-            DirectJournal.Hurry(this);
-        _inbox.AnnounceRelease();
-        return isHandled;
+        try
+        {
+            return !isOwn && _inbox.Divert(message, AwaitsVotes(message)) is { } substitute
+                ? RunInstead(message, substitute)
+                : base.AroundReceive(delivered => Deliver(receive, delivered), message);
+        }
+        finally // a supervisor may resume the actor, and no further message may arrive
+        {
+            if (_inbox.IsHolding || OwnJournal.IsAwaited)
+                DirectJournal.Hurry(this);
+            _inbox.AnnounceRelease();
+        }
     }
 
     /// <summary>False treats a message as if it had arrived before all open votes. Its handler must then check the keys itself.</summary>
