@@ -113,14 +113,15 @@ internal static class BankCommand
         var length = Positive("--length", "Seconds of load.", 600);
         var interval = Positive("--interval", "Seconds between two lines.", 10);
         var pause = Positive("--pause", "Seconds for which a member is paused.", 5);
+        var from = new Option<FileInfo>("--from") { Description = "Begin with another build's program, and upgrade each member in turn." };
         var steady = new Option<bool>("--steady") { Description = "Kill and pause no member." };
         var soak = new Command("soak", "Run transfers at the full rate. Kill a member after a third, and pause another after two thirds.")
         {
-            system, row, length, interval, pause, steady, Hocon, Npgsql,
+            system, row, length, interval, pause, steady, from, Hocon, Npgsql,
         };
         soak.SetAction(async (parsed, stop) =>
         {
-            using var deployment = new Deployment(parsed.GetRequiredValue(system), stop);
+            using var deployment = new Deployment(parsed.GetRequiredValue(system), stop, parsed.GetValue(from)?.FullName);
             await StartAsync(deployment, parsed);
             var run = new Soak(deployment, parsed.GetRequiredValue(row), TimeSpan.FromSeconds(parsed.GetValue(pause)), stop)
             {

@@ -19,7 +19,10 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
     private IBankDatabase? _database;
     private MemberSetup _setup = null!;
 
-    public string System => program is null ? system : $"{system} of {program}";
+    /// <summary>The build with which members start from now on; null for this one.</summary>
+    public string? Program { get; set; } = program;
+
+    public string System => Program is null ? system : $"{system} of {Program}";
 
     public async Task StartAsync(string hocon, string npgsql)
     {
@@ -89,7 +92,7 @@ internal sealed class Deployment(string system, CancellationToken stop, string? 
     }
 
     private Process Start(int index) =>
-        Process.Start(new ProcessStartInfo(program ?? Path.ChangeExtension(typeof(Member).Assembly.Location, null))
+        Process.Start(new ProcessStartInfo(Program ?? Path.ChangeExtension(typeof(Member).Assembly.Location, null))
         {
             ArgumentList = { Member.Command, JsonSerializer.Serialize(_setup with { Index = index }) },
             WorkingDirectory = _folder,

@@ -24,10 +24,11 @@ internal sealed class Soak(Deployment deployment, string row, TimeSpan pause, Ca
         await AskAllAsync<bool>($"begin {row}");
         Console.WriteLine("| s | fault | commits/s | heaps MB | resident MB | failures |\n|---|---|---|---|---|---|");
         var (clock, faults, commits) = (Stopwatch.StartNew(), 0, 0);
+        var plan = PlanFaults();
         while (clock.Elapsed.TotalSeconds is var began && began < length)
         {
-            var isDue = HasFaults && faults < 2 && began >= (faults + 1) * length / 3.0;
-            var (name, fault) = !isDue ? ("", Task.CompletedTask) : faults++ == 0 ? ("kill", KillAsync()) : ("pause", PauseAsync());
+            var isDue = faults < plan.Count && began >= (faults + 1) * length / (plan.Count + 1.0);
+            var (name, fault) = isDue ? (plan[faults].Name, plan[faults++].Run()) : ("", Task.CompletedTask);
 
             // A line lasts until its member can respond again.
             await Task.WhenAll(fault, Task.Delay(TimeSpan.FromSeconds(interval), stop));
@@ -60,10 +61,17 @@ internal sealed class Soak(Deployment deployment, string row, TimeSpan pause, Ca
     private Task<T[]> AskAllAsync<T>(string command) =>
         Task.WhenAll(Enumerable.Range(0, MemberSetup.Count).Select(member => deployment.AskAsync<T>(member, command)));
 
-    private async Task KillAsync()
+    /// <summary>Members of another build are killed in turn, and start again with this one.</summary>
+    private List<(string Name, Func<Task> Run)> PlanFaults() => deployment.Program is not null
+        ? [.. Enumerable.Range(0, MemberSetup.Count).Reverse().Select(member => ("upgrade", new Func<Task>(() => KillAsync(member))))]
+        : HasFaults ? [("kill", () => KillAsync(Killed)), ("pause", PauseAsync)]
+        : [];
+
+    private async Task KillAsync(int member)
     {
-        await deployment.CrashAsync(Killed);
-        await deployment.AskAsync<bool>(Killed, $"begin {row}");
+        deployment.Program = null;
+        await deployment.CrashAsync(member);
+        await deployment.AskAsync<bool>(member, $"begin {row}");
     }
 
     private async Task PauseAsync()
