@@ -176,6 +176,22 @@ public sealed class CommandSpec : EntitySpec
     }
 
     [Fact]
+    public async Task The_message_of_WatchWith_should_outlast_a_write()
+    {
+        var watched = System.ActorOf(Props.Empty);
+        await watched.GracefulStop(Patience);
+
+        await RunAsync((counter, context) =>
+        {
+            context.WatchWith(watched, "gone");
+            counter.Next();
+        });
+
+        await UntilAsync(async () => await Actor.Ask<string>("others", Patience) != "");
+        Assert.Equal("gone", await Actor.Ask<string>("others", Patience));
+    }
+
+    [Fact]
     public async Task An_event_should_keep_its_tags()
     {
         await RestartAsync<Tagging>();

@@ -368,6 +368,13 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        // During a write, Akka would stash the Terminated in place of the message of WatchWith.
+        if (message is not Terminated && Context is ActorCell { CurrentMessage: Terminated })
+        {
+            Self.Tell(message, Sender);
+            return true;
+        }
+
         OwnJournal.IsInCallback = IsRecovering || message is WriteMessageSuccess or LoopMessageSuccess;
         if (message is WriteMessageSuccess { Persistent: var row } && !IsRecovering && row.SequenceNr > LastSequenceNr)
         {
