@@ -28,6 +28,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     private readonly DeferredForgets _forgets = new(settings);
     private Membership _membership = Membership.Founded(voters);
     private long? _handOverConfiguration;
+    private TimeSpan _startedAt;
     private bool _isAdmitted;
     private bool _isLeaving;
 
@@ -52,6 +53,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
 
     public void Start(TimeSpan now, Effects effects)
     {
+        _startedAt = now;
         foreach (var begun in state.Begun)
             Add(begun).RecoverUndecided(now);
         foreach (var decided in state.Active)
@@ -248,6 +250,10 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
                 RouteToCoordinator(now, from, about, effects);
                 break;
             case NeedDecision { Transaction: { IsSound: true } invented }:
+                // An earlier run in development has left it in doubt, and its entities handle no messages. Once they have had time to ask
+                // each other, a new number lets this node finish it.
+                if (invented.Serial <= state.SerialFloor && now - _startedAt >= 3 * settings.SuspicionTimeout)
+                    state.NextSerial(effects);
                 effects.Send(from, new NeverBegun(invented));
                 break;
             case FaultsFound faults:

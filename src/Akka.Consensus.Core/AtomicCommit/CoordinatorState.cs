@@ -46,7 +46,7 @@ internal class CoordinatorState
     public IReadOnlyCollection<AbortDecided> Aborting => _aborting.Values;
 
     /// <summary>All serial numbers are higher. Entities may have forgotten lower ones from an earlier group with the same id.</summary>
-    public long SerialFloor { private get; init; }
+    public long SerialFloor { get; init; }
 
     /// <summary>The number of remembered outcomes.</summary>
     public int OutcomeCount => _ended.Count;

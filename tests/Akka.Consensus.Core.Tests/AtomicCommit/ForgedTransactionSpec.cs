@@ -136,6 +136,21 @@ public sealed class ForgedTransactionSpec
         Assert.Equal(Enumerable.Repeat("a", othersTold), _effects.Items.Where(e => e.Message is Decide).Select(e => e.To.Name));
     }
 
+    [Theory]
+    [InlineData(100, 1, false)]
+    [InlineData(100, 6, true)]
+    [InlineData(0, 6, false)]
+    public void Only_a_transaction_of_an_earlier_run_should_be_ended_after_a_wait(long floor, int seconds, bool isEnded)
+    {
+        var role = new CoordinatorRole(Node, [Node], Settings, new CoordinatorState(Node, Settings) { SerialFloor = floor }, seed: 1);
+        Receive(role, RoleAddress.Acceptor(Node), new VotingStatus(IsAdmitted: true));
+
+        foreach (var inquiry in Enumerable.Repeat(new NeedDecision(New(CommitProtocol.TwoPhase)), 2))
+            role.Receive(TimeSpan.FromSeconds(seconds), new(Role.Participant, "a"), inquiry, _effects);
+
+        Assert.Equal(isEnded, _effects.Items.Any(effect => effect.Message is Decide { Decision: Decision.Abort } or Unknown));
+    }
+
     private static Transaction New(CommitProtocol protocol) =>
         new(new("t"), 7, protocol, Node, ["a", "b"], protocol == CommitProtocol.PaxosCommit ? [Node] : [], Serial: 1);
 

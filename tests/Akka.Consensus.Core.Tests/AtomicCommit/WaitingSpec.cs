@@ -107,8 +107,8 @@ public sealed class WaitingSpec
             entity.Commands.Submit(new EntityCommands.Command($"command-{i}", new Access("B"), Start: 0));
         }
 
-        // Stacked votes share a turn.
-        var turns = protocol == CommitProtocol.PaxosCommit ? "^(A+B+){5,}A*$" : "^(AB+){5,}A?$";
+        // Stacked votes share a turn. And a further vote may be cast while the message of a command waits for the first.
+        var turns = protocol == CommitProtocol.PaxosCommit ? "^(A+B+){5,}A*$" : "^(A{1,2}B+){5,}A{0,2}$";
         Assert.Matches(turns, string.Concat(entity.Writes.Select(write => write.Key)));
     }
 
