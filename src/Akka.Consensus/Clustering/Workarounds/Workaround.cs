@@ -28,9 +28,9 @@ internal sealed class Workaround(string name, Predicate<ActorSystem> isRecognize
     /// <summary>Checks Akka at the first call, which is made when the node starts.</summary>
     public bool IsOn(ActorSystem system)
     {
-        if (AreOff(system.Settings.Config))
-            return false;
         var checks = Checks.Of(system);
+        if (checks.AreOff)
+            return false;
         if (!checks.ContainsKey(name) && checks.TryAdd(name, isRecognized(system)) && !checks[name])
             system.ConsensusLog().Warning("{0}", Describe([name]));
         return checks[name];
@@ -40,8 +40,11 @@ internal sealed class Workaround(string name, Predicate<ActorSystem> isRecognize
         $"Parts of {LocalActors.AkkaVersion} are not recognized, so these workarounds are off: {string.Join(", ", off)}. Locks and leases "
         + "are still safe, but recovery from a fault may be slow or need a restart. Upgrade Akka.Consensus, or use an earlier Akka.NET.";
 
-    private sealed class Checks : ConcurrentDictionary<string, bool>, IExtension
+    private sealed class Checks(bool areOff) : ConcurrentDictionary<string, bool>, IExtension
     {
-        public static Checks Of(ActorSystem system) => SystemExtension<Checks>.Of(system, _ => new());
+        /// <summary>Each entity asks when it starts, and reading the configuration is slow.</summary>
+        public bool AreOff => areOff;
+
+        public static Checks Of(ActorSystem system) => SystemExtension<Checks>.Of(system, s => new(Workaround.AreOff(s.Settings.Config)));
     }
 }

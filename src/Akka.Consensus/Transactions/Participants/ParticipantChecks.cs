@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Transactions.Runtime;
@@ -18,7 +17,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
 
     private ParticipantProblems Problems => reports.Problems;
 
-    public static bool IsSqliteInMemory(Config? plugin) => (plugin?.GetString("connection-string") ?? "").Split(';', '?', '&')
+    public static bool IsSqliteInMemory(string? connection) => (connection ?? "").Split(';', '?', '&')
         .Select(part => part.Replace(" ", "", StringComparison.Ordinal).ToUpperInvariant())
         .Any(part => part is "MODE=MEMORY" || part.EndsWith(":MEMORY:", StringComparison.Ordinal));
 
@@ -61,7 +60,7 @@ internal sealed class ParticipantChecks(IActorContext context, IPersistentIdenti
                 + $"participant could both vote. {ReplayCheck.FencingRemedy}");
         }
         else if (type.Contains("MemoryJournal", StringComparison.Ordinal)
-            || IsSqliteInMemory(config.GetConfig(plugin)))
+            || IsSqliteInMemory(config.GetString($"{plugin}.connection-string"))) // GetConfig would merge the section for each entity
         {
             role.MayHaveLostVotes = true;
             if (isForDevelopment || context.System.Settings.Setup.Get<TestKitSetup>().HasValue)

@@ -38,7 +38,8 @@ internal sealed record PluginWatches(DatabaseWatch? Journal, DatabaseWatch? Snap
     private static PluginDatabase? DatabaseOf(ActorSystem system, IActorRef plugin, string type)
     {
         // A database in memory has its own refusal, with a better remedy.
-        if (AkkaJournal.SectionOf(plugin, type) is not { } section || ParticipantChecks.IsSqliteInMemory(section))
+        if (AkkaJournal.SectionOf(plugin, type) is not { } section
+            || ParticipantChecks.IsSqliteInMemory(section.GetString("connection-string")))
             return null;
         try
         {
