@@ -18,6 +18,9 @@ internal static class LocalActors
 
     public static int MailboxLength(this IActorContext context) => ((ActorCell)context).NumberOfMessages;
 
+    /// <summary>Whether the present message stands for a <c>Terminated</c>, as that of <c>WatchWith</c> does.</summary>
+    public static bool IsHandlingTermination(this IActorContext context) => context is ActorCell { CurrentMessage: Terminated };
+
     /// <summary>Null unless the actor is local and running.</summary>
     public static Type? ActorType(this IActorRef? actor) => CellOf(actor)?.Props.Type;
 

@@ -369,7 +369,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
     protected override bool AroundReceive(Receive receive, object message)
     {
         // During a write, Akka would stash the Terminated in place of the message of WatchWith.
-        if (message is not Terminated && Context is ActorCell { CurrentMessage: Terminated })
+        if (message is not Terminated && Context.IsHandlingTermination())
         {
             Self.Tell(message, Sender);
             return true;
