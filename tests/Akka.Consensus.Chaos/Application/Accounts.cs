@@ -48,6 +48,9 @@ internal sealed class DormantAccount(string number) : Account(number)
 
     private bool _hasVoted;
 
+    // A PoisonPill passes AroundReceive too. Only the shard and its child for hand-offs send one.
+    private bool IsAskedToStop => Context.Parent.Equals(Sender) || (!Self.Equals(Sender) && Context.Parent.Path.Equals(Sender.Path.Parent));
+
     protected override Vote Check(Statement state, object operation, out string? reason)
     {
         _hasVoted = true;
@@ -56,7 +59,7 @@ internal sealed class DormantAccount(string number) : Account(number)
     }
 
     protected override bool AroundReceive(Receive receive, object message) =>
-        (_hasVoted && message is not IJournalResponse) || base.AroundReceive(receive, message);
+        (_hasVoted && message is not IJournalResponse && !IsAskedToStop) || base.AroundReceive(receive, message);
 }
 
 /// <summary>The names of accounts that cannot start, such as a mistyped request might contain.</summary>
