@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Rolling upgrades of groups whose voters keep their journals in a former store.</summary>
+/// <summary>Groups of 1.0 whose voters keep their journals in a former store. They stop, and start with this version.</summary>
 [Collection(Alone.Name)]
 [Trait("Tier", "long")]
 public sealed class FormerStoreUpgradeSpec(PostgresServer server) : IClassFixture<PostgresServer>
@@ -12,7 +12,7 @@ public sealed class FormerStoreUpgradeSpec(PostgresServer server) : IClassFixtur
     [InlineData("sqlite")]
     [InlineData("postgresql")]
     [InlineData("plugin")]
-    public async Task Each_voter_should_import_its_journal_without_losing_a_lock(string store)
+    public async Task Each_voter_should_import_its_journal(string store)
     {
         var release = await Releases.BuildCliAsync(Releases.WithFormerStores);
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => $"{Upgrading.Settings}\n{NewStore(store)}", program: release);
@@ -22,51 +22,33 @@ public sealed class FormerStoreUpgradeSpec(PostgresServer server) : IClassFixtur
         // Enough entries for snapshots, and for checkpoints that replace the first rows.
         for (var i = 0; i < 10; i++)
             await load.GoesOnAsync();
-        await ImportAsync("node-1");
-        await ImportAsync("node-2");
+        await load.JudgeAsync(cluster);
+        var token = await cluster.GrantAsync("before");
+        foreach (var node in cluster.Nodes)
+            await cluster.StopAsync(node);
+        Assert.DoesNotContain(cluster.Nodes, HasLog);
 
-        // The release must not vote with the outdated rows. For SQLite, it takes the log file in place of the database by itself.
+        cluster.Program = Tool.Executable;
+        await cluster.HealAsync();
+        await cluster.UntilLevelIsRaisedAsync();
+        Assert.All(cluster.Nodes, node => Assert.True(HasLog(node)));
+
+        // The release must not vote with the outdated rows.
         await cluster.StopAsync("node-1");
         cluster.Program = release;
-        if (store != "sqlite")
-        {
-            Assert.Equal(Cli.ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
-            Assert.Contains("journal.store", cluster.LogOf("node-1").TrimEnd().Split('\n')[^1], StringComparison.Ordinal);
-            cluster.Configure("node-1", Upgrading.Settings);
-        }
-
-        await cluster.HealAsync();
-        await LeadAsync("node-1");
-
-        await ImportAsync("node-3");
-        await cluster.RollAsync(load, "node-1", Tool.Executable);
+        Assert.NotEqual(Cli.ExitCodes.Success, await cluster.Restart("node-1").EndAsync());
 
         // One node drops the setting, and one keeps it.
+        await cluster.StopAsync("node-2");
         cluster.Configure("node-2", Upgrading.Settings);
-        await cluster.RollAsync(load, "node-2", Tool.Executable);
-        await cluster.RollAsync(load, "node-3", Tool.Executable);
+        cluster.Program = Tool.Executable;
+        await cluster.HealAsync();
 
-        await cluster.UntilLevelIsRaisedAsync();
-        await cluster.EachVoterVotesAsync();
-        await load.JudgeAsync(cluster);
+        Assert.True(await cluster.GrantAsync("after") > token);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
         Assert.All(cluster.Nodes, node => Assert.Single(cluster.LogOf(node).Split('\n'), IsAboutImport));
 
-        async Task ImportAsync(string node)
-        {
-            var log = Path.Combine(cluster.FolderOf(node), "journal.dat");
-            Assert.False(File.Exists(log));
-            await cluster.RollAsync(load, node, Tool.Executable);
-            Assert.True(File.Exists(log));
-            await LeadAsync(node);
-        }
-
-        async Task LeadAsync(string node)
-        {
-            await cluster.DoAsync($"leader transfer {node}");
-            await cluster.EachVoterVotesAsync();
-            await load.GoesOnAsync();
-        }
+        bool HasLog(string node) => File.Exists(Path.Combine(cluster.FolderOf(node), "journal.dat"));
     }
 
     private static bool IsAboutImport(string line) => line.Contains("has copied its journal", StringComparison.Ordinal);
