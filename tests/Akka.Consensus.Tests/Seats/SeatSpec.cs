@@ -298,6 +298,9 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
         var replica = await StartAsync(Short);
         await replica.DecideAsync("given up");
 
+        // No call waits for this row. If it followed the restore, it would carry the value into the backup's tables.
+        await UntilAsync(() => Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%-register-learner'") is 1L);
+
         Execute("TRUNCATE journal; INSERT INTO journal OVERRIDING SYSTEM VALUE SELECT * FROM dump");
 
         Assert.Contains("was restored or replaced", await replica.Consensus.Failed.WaitAsync(Patience));
