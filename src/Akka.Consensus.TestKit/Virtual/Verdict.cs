@@ -38,8 +38,14 @@ internal sealed class Verdict(SimulationRun run, List<int> injected)
     {
         if (!verdicts.Exists(verdict => verdict._suspects.Exists(counts)))
             return;
-        GC.Collect();
-        GC.WaitForPendingFinalizers();
+
+        // An object that is waiting for its finalizer keeps what it refers to alive for one more collection.
+        for (var pass = 0; pass < 2; pass++)
+        {
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
+        }
+
         foreach (var verdict in verdicts)
         {
             if (verdict._suspects.Find(thrown => thrown.IsUnobserved && counts(thrown)) is { } first)
