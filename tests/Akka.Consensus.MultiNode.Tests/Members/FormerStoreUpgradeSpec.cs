@@ -36,7 +36,9 @@ public sealed class FormerStoreUpgradeSpec(PostgresServer server) : IClassFixtur
         // The release must not vote with the outdated rows.
         await cluster.StopAsync("node-1");
         cluster.Program = release;
-        Assert.NotEqual(Cli.ExitCodes.Success, await cluster.Restart("node-1").EndAsync());
+        Assert.Equal(Cli.ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
+        if (store != "sqlite") // there it opens the imported log by itself, and cannot read its format
+            Assert.Contains("journal.store", cluster.LogOf("node-1").TrimEnd().Split('\n')[^1], StringComparison.Ordinal);
 
         // One node drops the setting, and one keeps it.
         await cluster.StopAsync("node-2");
