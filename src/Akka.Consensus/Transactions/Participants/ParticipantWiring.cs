@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
@@ -13,24 +12,16 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Connects a participant with the system: its name, its way to the other roles, and the application's serializers.</summary>
 internal sealed class ParticipantWiring
 {
-    // The other half is for the application, and for the garbage collector's work.
-    private static readonly double RoomForIds = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2.0;
-
-    // By actor, so that a new instance replaces the old one's share. An override of PreRestart can skip Leave.
-    private static readonly ConditionalWeakTable<IActorRef, StrongBox<long>> BytesOfActors = [];
-    private static long _bytesOfProcess;
-
     private readonly Consensus _consensus;
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _self;
-    private readonly StrongBox<long> _bytes;
     private bool _isListed;
 
     public ParticipantWiring(IActorContext context)
     {
         _system = (ExtendedActorSystem)context.System;
         _consensus = Consensus.Get(_system);
-        _bytes = BytesOfActors.GetOrCreateValue(context.Self);
+        ShareMemory = IdMemory.OfProcess.ShareOf(context.Self);
         Active = ActiveTransactions.Get(_system);
         Name = NameOf(_system, context.Self);
         StableName = MovableParticipants.NameOf(context.Self);
@@ -42,6 +33,9 @@ internal sealed class ParticipantWiring
 
     /// <inheritdoc cref="ParticipantRole.StableName"/>
     public string? StableName { get; }
+
+    /// <inheritdoc cref="ParticipantRole.ShareMemory"/>
+    public Func<long, double> ShareMemory { get; }
 
     /// <summary>The settings below <c>akka.consensus</c>.</summary>
     public ConsensusSettings Settings => _consensus.Settings;
@@ -80,10 +74,6 @@ internal sealed class ParticipantWiring
         else
             _consensus.Peers.Find(to)?.Tell(packet, _self);
     }
-
-    /// <inheritdoc cref="ParticipantRole.ShareMemory"/>
-    public double ShareMemory(long bytes) =>
-        Interlocked.Add(ref _bytesOfProcess, bytes - Interlocked.Exchange(ref _bytes.Value, bytes)) / RoomForIds;
 
     /// <summary>The participant stops or restarts.</summary>
     public void Leave()

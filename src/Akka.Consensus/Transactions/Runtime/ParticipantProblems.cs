@@ -20,8 +20,10 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     private readonly Lock _gate = new();
 
     /// <summary>The problems that degrade the health check.</summary>
-    public IEnumerable<string> Degrading =>
-        _degrades.Where(problem => problem.Value).Select(problem => problem.Key).Concat(OfEntities()).OrderBy(IsNotice);
+    public IEnumerable<string> Degrading => _degrades.Where(problem => problem.Value).Select(problem => problem.Key).Concat(OfEntities())
+        .Append(Memory.Problem).OfType<string>().OrderBy(IsNotice);
+
+    public IdMemory Memory { private get; init; } = IdMemory.OfProcess;
 
     /// <summary>Whether a problem is usual in development, so that the group's status only warns of it.</summary>
     public static bool IsNotice(string problem) => problem.Contains(InMemoryJournal, StringComparison.Ordinal);
