@@ -2,7 +2,6 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
-using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats;
 using Akka.DependencyInjection;
@@ -23,11 +22,14 @@ internal sealed class HostSeat
     // The application may be running while it is built.
     private const string FreePort = "akka.remote.dot-netty.tcp { port = 0, public-port = 0 }";
 
-    private volatile Action? _withdraw;
+    private volatile OwnSeat? _opened;
     private string? _omission;
 
     /// <summary>The name of the entry assembly.</summary>
     public string? Program { get; set; } = Assembly.GetEntryAssembly()?.GetName().Name;
+
+    /// <summary>Null until the choice. The host owns it until its ActorSystem claims it.</summary>
+    public OwnSeat? Opened => _opened;
 
     public IHostApplicationLifetime? Host { get; set; }
 
@@ -47,8 +49,7 @@ internal sealed class HostSeat
         try
         {
             check();
-            var chosen = setup.Identify(plugins, waitsForDatabase: () => !IsBuild && !IsHostStopping);
-            _withdraw = ChosenSeat.WithdrawalOf(new NodeId(chosen.GetString("akka.consensus.node-id")));
+            var chosen = setup.Identify(_opened = setup.OpenSeat(plugins, waitsForDatabase: () => !IsBuild && !IsHostStopping));
             return IsBuild ? chosen.WithFallback(FreePort) : chosen;
         }
         catch (Exception failure) when (IsBuild && failure is JournalException or ConsensusConfigurationException)
@@ -57,9 +58,6 @@ internal sealed class HostSeat
             return $"akka.consensus.in-database = off\n{FreePort}";
         }
     }
-
-    /// <summary>Releases the seat, if it was chosen and no ActorSystem has claimed it.</summary>
-    public void Withdraw() => _withdraw?.Invoke();
 
     /// <summary>Logs what the application should know about the choice.</summary>
     public void Report(ActorSystem system)

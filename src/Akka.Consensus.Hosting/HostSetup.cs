@@ -18,8 +18,9 @@ namespace Akka.Consensus.Hosting;
 /// the order of the calls does not matter, and none of our defaults hides a setting that the application appends later.
 /// </summary>
 /// <remarks>
-/// Akka.Hosting has no step between the configuration and the creation. But a <see cref="BootstrapSetup"/> among the builder's setups
-/// replaces its own, so we give it one whose configuration is computed at the first read.
+/// Akka.Hosting has no step between the configuration and the creation, and our calls come too late to replace its services. But a
+/// <see cref="BootstrapSetup"/> among the builder's setups replaces its own, and Akka begins by adding its defaults to that one's
+/// configuration. So that call runs <see cref="Open"/>.
 /// </remarks>
 internal sealed class HostSetup : Setup
 {
@@ -30,7 +31,7 @@ internal sealed class HostSetup : Setup
     private readonly List<Config> _defaults = [];
     private readonly List<Func<Config, Config>> _overrides = [];
     private readonly Lock _gate = new();
-    private Config? _complete;
+    private volatile Config? _complete;
     private string? _downing;
 
     private HostSetup(AkkaConfigurationBuilder builder) => _builder = builder;
@@ -46,17 +47,6 @@ internal sealed class HostSetup : Setup
 
     public HostSeat Seat { get; } = new();
 
-    /// <summary>The ActorSystem's configuration. The first read fixes it, and gives the node its id.</summary>
-    public Config Configuration
-    {
-        get
-        {
-            // A Lazy would keep a failure, but the application may ask for its ActorSystem again.
-            lock (_gate)
-                return _complete ??= Complete();
-        }
-    }
-
     public static HostSetup Of(AkkaConfigurationBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -68,6 +58,14 @@ internal sealed class HostSetup : Setup
         builder.Setups.Add(new HostCheck(system => HostChecks.Require(system, setup)));
         builder.StartActors((_, _) => setup.RequireApplied());
         return setup;
+    }
+
+    /// <summary>The step before the ActorSystem is created. The first call fixes its configuration, and may wait for a seat.</summary>
+    public Config Open()
+    {
+        // A Lazy would keep a failure, but the application may ask for its ActorSystem again.
+        lock (_gate)
+            return _complete ??= Complete();
     }
 
     /// <summary>Adds settings that apply unless the application has its own.</summary>
@@ -167,8 +165,8 @@ internal sealed class HostSetup : Setup
 
     private sealed class DeferredConfig(HostSetup setup) : Config
     {
-        public override HoconValue Root => setup.Configuration.Root;
+        public override HoconValue Root => (setup._complete ?? setup._builder.Configuration.GetOrElse(Empty)).Root;
 
-        public override Config WithFallback(Config fallback) => setup.Configuration.WithFallback(fallback);
+        public override Config WithFallback(Config fallback) => setup.Open().WithFallback(fallback);
     }
 }

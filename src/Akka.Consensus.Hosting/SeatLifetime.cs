@@ -29,7 +29,7 @@ internal sealed class SeatLifetime : IDisposable
         services.AddOptions<NoOptions>().Validate<SeatLifetime>((_, _) => true).ValidateOnStart();
     }
 
-    public void Dispose() => _seat?.Withdraw();
+    public void Dispose() => _seat?.Opened?.DisposeUnlessClaimed();
 
     private sealed class NoOptions;
 }

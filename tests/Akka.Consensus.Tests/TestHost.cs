@@ -46,7 +46,7 @@ internal static class TestHost
     public static Akka.Configuration.Config ConfigurationOf(Action<AkkaConfigurationBuilder> configure)
     {
         using var host = Create(configure);
-        return HostSetup.Of(host.Services.GetRequiredService<AkkaConfigurationBuilder>()).Configuration;
+        return HostSetup.Of(host.Services.GetRequiredService<AkkaConfigurationBuilder>()).Open();
     }
 
     public static ActorSystem System(this IHost host) => host.Services.GetRequiredService<ActorSystem>();

@@ -90,7 +90,7 @@ internal sealed class JournalExtension : IExtension
         return _borrowed[journal.Prefix] = journal;
     }
 
-    /// <summary>Closes the tables, and then releases the seat.</summary>
+    /// <summary>Closes the tables. The caller then releases the seat.</summary>
     public void CloseBorrowed(OpenJournal journal)
     {
         _borrowed.TryRemove(journal.Prefix, out _);

@@ -17,7 +17,7 @@ namespace Akka.Consensus.Seats;
 /// Runs a <see cref="RoleActor"/> for each role of a <see cref="Loan"/>, and then releases its seat. Nothing is restarted after a failure:
 /// if the group still needs the seat, it is borrowed again. It has a thread, because opening and releasing a seat wait for the database.
 /// </summary>
-internal sealed class BorrowedNode : ISeatUser
+internal sealed class BorrowedNode
 {
     private readonly ExtendedActorSystem _system;
     private readonly Consensus _consensus;
@@ -41,20 +41,14 @@ internal sealed class BorrowedNode : ISeatUser
             Identity = identity,
             Senders = new Senders(consensus.Peers, consensus.Settings) { Node = Id, Identity = identity },
         };
-        keeper.Attach(this);
+        keeper.Attach(() => new NodeStatus(system.Provider.DefaultAddress.ToString(), identity.Membership));
         new Thread(Run) { IsBackground = true, Name = "akka.consensus.borrowed-seat" }.UnsafeStart();
     }
-
-    public NodeStatus Status => new(_system.Provider.DefaultAddress.ToString(), _router.Identity.Membership);
 
     private NodeId Id => _loan.Seat.Id;
 
     private bool IsOver => _consensus.Failed.IsCompleted || _system.WhenTerminated.IsCompleted || _keeper.Hold.Lost.IsCompleted
         || _keeper.Read(_ => _loan.TryEnd(HasHandedOver));
-
-    public void Stepped()
-    {
-    }
 
     private void Run()
     {
@@ -80,10 +74,9 @@ internal sealed class BorrowedNode : ISeatUser
             _consensus.Peers.Borrowed.Remove(Id, _router);
             foreach (var role in _roles.Values)
                 role.Tell(PoisonPill.Instance);
-            if (journal is null)
-                _keeper.Release();
-            else
+            if (journal is not null)
                 JournalExtension.Get(_system).CloseBorrowed(journal);
+            _keeper.Release();
         }
     }
 

@@ -29,9 +29,9 @@ internal sealed class KeeperThread
     private readonly TaskCompletionSource<Seat> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _wakeUp = new(0);
-    private volatile ISeatUser? _node;
+    private volatile Func<NodeStatus> _status = () => NodeStatus.Starting;
+    private volatile Action? _stepped;
     private volatile bool _isReleasing;
-    private volatile bool _hasGivenUpRelease;
 
     /// <summary>Begins to choose a seat.</summary>
     /// <param name="plugins">Prepared plugins. They are disposed with the release.</param>
@@ -79,9 +79,6 @@ internal sealed class KeeperThread
     /// <summary>Completes when the release has succeeded or failed.</summary>
     public Task Released => _released.Task;
 
-    /// <summary>Whether a call of <see cref="Release"/> has returned without the database's confirmation.</summary>
-    public bool HasGivenUpRelease => _hasGivenUpRelease;
-
     /// <summary>Why this process or its group cannot go on; null if they can.</summary>
     public string? Problem => Read(holder => holder.Failure is { } failure
         ? $"This process cannot use the table of seats, and keeps trying. {failure}"
@@ -104,10 +101,10 @@ internal sealed class KeeperThread
     /// <summary>The runner of the journal's one thread. If that is stuck while the database works, the hold ends.</summary>
     public StatementRunner WatchedRunnerFor(PluginEvents events) => RunnerFor(events, Snapshots, _stalls);
 
-    /// <summary>Connects the node that runs on the seat.</summary>
-    public void Attach(ISeatUser node)
+    /// <summary>Connects the node that runs on the seat. See <see cref="ReadNode"/> and <see cref="NotifyNode"/>.</summary>
+    public void Attach(Func<NodeStatus> status, Action? stepped = null)
     {
-        _node = node;
+        (_status, _stepped) = (status, stepped);
         WakeUp();
     }
 
@@ -143,7 +140,6 @@ internal sealed class KeeperThread
 
         WakeUp();
         var isReleased = _released.Task.Wait(limit ?? SeatKeeper.ReleaseTime) && _released.Task.Result;
-        _hasGivenUpRelease = !isReleased;
 
         // The owner repeats the release of a borrowed seat.
         var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted && !_isBorrowed;
@@ -199,11 +195,11 @@ internal sealed class KeeperThread
         switch (statement)
         {
             case ReadNode read:
-                read.Status = (_node?.Status ?? NodeStatus.Starting) with { UnixTime = DateTime.UtcNow - DateTime.UnixEpoch };
+                read.Status = _status() with { UnixTime = DateTime.UtcNow - DateTime.UnixEpoch };
                 break;
             case NotifyNode:
                 EndIfStuck();
-                _node?.Stepped();
+                _stepped?.Invoke();
                 break;
             case FindExited search:
                 search.Exited = _files.FindExited(search.Processes);

@@ -10,8 +10,8 @@ using NodeAddress = Akka.Actor.Address;
 namespace Akka.Consensus.Seats;
 
 /// <summary>Connects a node to its seat: reports its state, takes its peers from the table, and logs what it waits for.</summary>
-/// <remarks>Only the <see cref="KeeperThread"/> calls it.</remarks>
-internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper) : ISeatUser
+/// <remarks>After <see cref="Attach"/>, only the <see cref="KeeperThread"/> calls it.</remarks>
+internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, KeeperThread keeper)
 {
     private static readonly TimeSpan FailurePatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
@@ -22,7 +22,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
     private string? _loss;
     private TimeSpan? _progressAt;
 
-    public NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
+    private NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
     {
         Leads = consensus.View.Leads,
         LacksQuorum = Peers.Identity.Membership.IsKnown ? consensus.View.LacksQuorum : Peers.StandByFor is not [_, ..],
@@ -33,7 +33,9 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
 
     private Peers Peers => consensus.Peers;
 
-    public void Stepped()
+    public void Attach() => keeper.Attach(() => Status, Stepped);
+
+    private void Stepped()
     {
         var (seats, failure, wait) = keeper.Read(holder => (holder.Peers.ToList(), holder.Failure, holder.DescribeWait()));
         Meet(seats);

@@ -51,22 +51,30 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
     /// <returns>Empty if the application has chosen a value.</returns>
     public static Config ExclusivePort(Config present) => present.HasPath(ReuseKey) ? Config.Empty : $"{ReuseKey} = off";
 
+    public static ConsensusConfigurationException HasOwnName() =>
+        new("akka.consensus.in-database gives each node its name and id. Remove akka.consensus.name and node-id.");
+
+    public static ConsensusConfigurationException NotChosen() => new("akka.consensus.in-database is on, so the node's id comes from the "
+        + "database. Create each ActorSystem with a new result of Consensus.Identify(config), or call WithConsensus after that setting "
+        + "is added.");
+
     public override Config Identify(ActorSystemSetup setup)
     {
         RequireSharedDatabase(setup, DevelopmentEnvironments.OfProcess);
-        return Identify(setup, waitsForDatabase: null).WithFallback(ExclusivePort(Config));
+        return Identify(OpenSeat(setup)).WithFallback(ExclusivePort(Config));
     }
 
     /// <inheritdoc cref="SharedSqliteFile.Require" path="/exception"/>
     public void RequireSharedDatabase(ActorSystemSetup setup, string environment) =>
         SharedSqliteFile.Require(Config, setup, Settings.Journal, environment);
 
-    /// <inheritdoc cref="SeatStart.Choose" path="/exception"/>
-    public Config Identify(ActorSystemSetup setup, Func<bool>? waitsForDatabase)
-    {
-        var seat = SeatStart.Choose(Settings, Config, setup, waitsForDatabase: waitsForDatabase);
-        return NodeRoles.Of(seat.WithFallback(Config), joins: true).WithFallback(seat);
-    }
+    /// <summary>Opens a seat, unless the configuration carries one already.</summary>
+    /// <inheritdoc cref="SeatStart.Open" path="/exception"/>
+    public OwnSeat OpenSeat(ActorSystemSetup setup, Func<bool>? waitsForDatabase = null) =>
+        OwnSeat.In(Config) ?? SeatStart.Open(Settings, Config, setup, waitsForDatabase);
+
+    /// <summary>The settings that pass a seat on to an ActorSystem.</summary>
+    public Config Identify(OwnSeat seat) => seat.ToConfig().WithFallback(NodeRoles.Of(seat.ToConfig().WithFallback(Config), joins: true));
 
     public override GroupSettings Complete(GroupSettings limits) => limits with { HasSeats = true };
 
@@ -85,10 +93,10 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
 
     public override void CheckVoter()
     {
-        if (!ChosenSeat.IsOffered(Settings.NodeId))
-            throw ChosenSeat.NotChosen();
+        if (OwnSeat.In(Config) is null)
+            throw NotChosen();
         if (NodeName.Of(Settings.NodeId) != Settings.Name)
-            throw SeatStart.HasOwnName();
+            throw HasOwnName();
     }
 
     /// <summary>Explains a missing seat, or lets the ActorSystem release the chosen one.</summary>
@@ -115,8 +123,11 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
 
     public override PeerFile? OpenPeerFile(ILoggingAdapter log) => null;
 
-    public override void PublishAddress(ExtendedActorSystem system, Consensus consensus) =>
-        Keeper?.Attach(new SeatNode(system, consensus, Keeper));
+    public override void PublishAddress(ExtendedActorSystem system, Consensus consensus)
+    {
+        if (Keeper is { } keeper)
+            new SeatNode(system, consensus, keeper).Attach();
+    }
 
     public override void SearchPeers(ExtendedActorSystem system, Peers peers)
     {
@@ -159,10 +170,12 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
             Keeper!.Farewell = Keeper.Farewell with { IsHandedOver = true };
     }
 
-    protected override IJournalStore OpenStore(ActorSystem system)
+    /// <summary>A restore calls this again, and gets the same store.</summary>
+    protected override IJournalStore OpenStore(ActorSystem system) => JournalExtension.Open(system, _ =>
     {
-        foreach (var warning in ChosenSeat.WarningsOf(Settings.NodeId))
+        var seat = OwnSeat.In(Config) ?? throw NotChosen();
+        foreach (var warning in seat.Warnings)
             system.ConsensusLog("seat").Warning("{0}", warning);
-        return JournalExtension.Open(system, _ => new SeatStore(ChosenSeat.Claim(Settings.NodeId))).Store;
-    }
+        return new SeatStore(seat.Claim()) { Claimed = seat };
+    }).Store;
 }

@@ -9,7 +9,7 @@ using Akka.Consensus.Seats.Database;
 namespace Akka.Consensus.Seats;
 
 /// <summary>Chooses this process's seat before its ActorSystem exists, because the node's id is one of its cluster roles.</summary>
-internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, StartGuard guard, Func<bool>? waitsForDatabase)
+internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, OwnSeat seat, Func<bool>? waitsForDatabase)
 {
     private const string CreationOrder = "No hosted service starts while this process waits. If the application creates its database, "
         + "it must do that before the host starts, between Build() and Run().";
@@ -18,7 +18,6 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
 
     private readonly TimeSpan _begunAt = Clock.Now;
     private readonly StartReports _reports = new();
-    private Task<string?> _preparing = Task.FromResult<string?>(null);
 
     // A database may start together with its application. After that, the supervisor's restart makes the fault more visible.
     private TimeSpan Limit => TimeSpan.FromSeconds(Math.Max(60, settings.Seats.Times.TakeoverWait.TotalSeconds));
@@ -27,86 +26,60 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     /// <param name="settings">The settings in <paramref name="config"/>.</param>
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
     /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
-    /// <param name="guard">Null except in specs.</param>
     /// <param name="waitsForDatabase">Whether to try again if the database cannot be used; null for yes.</param>
-    /// <returns>The node's name, id and data directory.</returns>
+    /// <param name="seat">Null except in specs.</param>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
     /// <exception cref="JournalException">The database cannot be reached, or could lose a vote.</exception>
     /// <exception cref="OperationCanceledException">The process was told to stop.</exception>
-    public static Config Choose(ConsensusSettings settings, Config config, ActorSystemSetup setup, StartGuard? guard = null,
-        Func<bool>? waitsForDatabase = null)
+    public static OwnSeat Open(ConsensusSettings settings, Config config, ActorSystemSetup setup, Func<bool>? waitsForDatabase = null,
+        OwnSeat? seat = null)
     {
-        if (ChosenSeat.IsOffered(settings.NodeId))
-            return Config.Empty;
         if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
-            throw HasOwnName();
+            throw SeatSetup.HasOwnName();
         var plugins = new SeatPlugins(config, setup, settings.Journal, settings.Group);
         var untested = PluginChecks.WarnOfUntested(config, setup, settings.Journal);
-        var keeper = new SeatStart(settings, plugins, guard ?? StartGuard.ForThisProcess(), waitsForDatabase).Run(untested);
-        var seat = keeper.Chosen.Result;
-        return ConfigurationFactory.ParseString($$"""
-            akka.consensus {
-              name = {{SettingValues.Quoted(seat.Name)}}
-              node-id = {{SettingValues.Quoted(seat.Id.Value)}}
-              data-dir = {{SettingValues.Quoted(Path.Combine(keeper.Folder, seat.Name))}}
-            }
-            """);
+
+        // Linux drops a signal that process 1 of a container does not handle, so that process has to exit by itself.
+        seat ??= new OwnSeat(Environment.ProcessId == 1 ? Environment.Exit : null);
+        seat.Warnings.AddRange(untested);
+
+        // A connection attempt cannot be cancelled, and may take longer than the process has to stop.
+        var choice = Task.Factory.StartNew(new SeatStart(settings, plugins, seat, waitsForDatabase).Choose, CancellationToken.None,
+            TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Task.WaitAny(choice, seat.Disposed);
+        if (seat.UnlessOver(() => choice.IsFaulted))
+            seat.DisposeUnlessClaimed();
+        choice.GetAwaiter().GetResult();
+        return seat;
     }
 
-    public static ConsensusConfigurationException HasOwnName() =>
-        new("akka.consensus.in-database gives each node its name and id. Remove akka.consensus.name and node-id.");
-
-    private KeeperThread Run(IEnumerable<string> warnings)
+    private void Choose()
     {
         KeeperThread? keeper = null;
         try
         {
-            while (PrepareUnlessStopped() is { } problem)
-            {
-                if (waitsForDatabase?.Invoke() == false)
-                {
-                    guard.ThrowIfStopping();
-                    throw new JournalException(problem);
-                }
-
-                Report(problem, isFailure: true);
-                Thread.Sleep(RetryInterval);
-            }
-
+            for (; !seat.IsOver && TryPrepare() is { } problem; Thread.Sleep(RetryInterval))
+                Report(waitsForDatabase?.Invoke() == false ? throw new JournalException(problem) : problem, isFailure: true);
             Role[] holders = [Role.Coordinator, Role.CommitAcceptor];
             var times = settings.Seats.Times with
             {
                 LogStream = RoleActor.PersistenceOf(settings.Group, Role.Acceptor).Id,
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
-            keeper = guard.Begin(() => new KeeperThread(plugins, times, settings.DataDirectory, settings.Group));
-            ExitRelease.Arm(keeper);
-            while (WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
+            keeper = seat.Keep(() => new KeeperThread(plugins, times, settings.DataDirectory, settings.Group));
+            while (!seat.IsOver && Task.WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
-            ChosenSeat.Offer(keeper.Chosen.Result.Id, guard, [.. warnings, .. _reports.Summary]);
-            return keeper;
+            seat.Warnings.AddRange(_reports.Summary);
         }
-        catch
+        catch (Exception) when (seat.IsOver)
+        {
+            // The caller reports the stop instead.
+        }
+        finally
         {
             if (keeper is null)
-                _preparing.ContinueWith(_ => plugins.Dispose(), TaskScheduler.Default);
-            guard.Dispose();
-            throw;
+                plugins.Dispose();
         }
-    }
-
-    /// <summary>A connection attempt cannot be cancelled, and may take longer than the process has to stop.</summary>
-    private string? PrepareUnlessStopped()
-    {
-        _preparing = Task.Factory.StartNew(TryPrepare, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        WaitAny([_preparing], Timeout.InfiniteTimeSpan);
-        return _preparing.GetAwaiter().GetResult();
-    }
-
-    private int WaitAny(Task[] tasks, TimeSpan limit)
-    {
-        var ended = Task.WaitAny([.. tasks, guard.Stopped], limit);
-        return guard.Stopped.IsCompleted ? throw StartGuard.Cancellation() : ended;
     }
 
     private string? TryPrepare()

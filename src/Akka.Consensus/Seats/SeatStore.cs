@@ -35,6 +35,9 @@ internal sealed class SeatStore : IJournalStore
         ?? (Keeper.Read(holder => holder.View.Table.Loss) is { RolledBackIn: > 0 } ? Keeper.RecordedLoss : null)
         ?? Keeper.Plugins.LossRisk;
 
+    /// <summary>Is disposed with this store; null for a borrowed seat, which its node releases.</summary>
+    public OwnSeat? Claimed { private get; init; }
+
     public JournalHold Hold => Keeper.Hold;
 
     /// <summary>Deletes the snapshots of the seat's former ids. After a failure, the roles' own deletions cover them.</summary>
@@ -92,7 +95,7 @@ internal sealed class SeatStore : IJournalStore
 
     public void Dispose()
     {
-        Keeper.Release();
+        Claimed?.Dispose();
         Mark.Dispose();
     }
 

@@ -139,7 +139,7 @@ public sealed class CallOrderSpec : TestBed
         using var host = TestHost.Build(builder => builder.Services.AddShop(akka => akka.WithConsensus().WithConsensusThreads()
             .WithHardenedSerialization("/user/worker").AddHocon(file.WithFallback(ConfigurationFactory.Default()), mode)));
 
-        var config = HostSetup.Of(host.Services.GetRequiredService<AkkaConfigurationBuilder>()).Configuration.GetConfig("akka");
+        var config = HostSetup.Of(host.Services.GetRequiredService<AkkaConfigurationBuilder>()).Open().GetConfig("akka");
 
         Assert.False(config.GetBoolean("coordinated-shutdown.run-by-clr-shutdown-hook"));
         Assert.Equal(typeof(RefusingSerializer), Type.GetType(config.GetString("actor.serializers.json")));

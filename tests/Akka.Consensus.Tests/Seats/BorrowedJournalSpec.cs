@@ -48,6 +48,10 @@ public sealed class BorrowedJournalSpec : LoanBed
         Assert.Null(afterwards);
         Assert.Throws<IOException>(() => journals.Of(id));
 
-        async Task<OpenJournal> OpenAsync() => journals.OpenBorrowed(new SeatStore(ChosenSeat.Claim(IdOf(await ChooseSeatAsync()))));
+        async Task<OpenJournal> OpenAsync()
+        {
+            var seat = await OpenSeatAsync();
+            return journals.OpenBorrowed(new SeatStore(seat.Claim()) { Claimed = seat });
+        }
     }
 }

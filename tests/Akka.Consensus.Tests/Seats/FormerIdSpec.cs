@@ -33,7 +33,8 @@ public sealed class FormerIdSpec : SeatBed
         var voter = await StartAsync();
         var former = await AddRemovedSeatAsync(voter);
         Insert(voter, $"{former.Prefix}role", number: 1, [1]);
-        var keeper = ChosenSeat.Claim(IdOf(await ChooseSeatAsync()));
+        using var seat = await OpenSeatAsync();
+        var keeper = seat.Claim();
         await keeper.Opened.WaitAsync(Patience);
         using var store = new SeatStore(keeper);
         var thread = store.OpenTable((ExtendedActorSystem)voter.System).Thread;

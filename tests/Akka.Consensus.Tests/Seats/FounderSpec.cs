@@ -1,7 +1,6 @@
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Seats;
 using Akka.Consensus.Tests.Wires;
 using Microsoft.Data.Sqlite;
 using Xunit;
@@ -18,20 +17,14 @@ public sealed class FounderSpec : SeatBed
     [Fact]
     public async Task A_second_seat_should_neither_bootstrap_nor_restore_while_the_first_has_no_node()
     {
-        var first = ChosenSeat.Claim(IdOf(await ChooseSeatAsync()));
-        try
-        {
-            var second = await StartAsync(MissingBackup);
+        using var first = await OpenSeatAsync();
 
-            await UntilAsync(() => second.Consensus.View.Waits is not null || second.Consensus.Failed.IsCompleted
-                || second.Consensus.Peers.Identity.Membership.IsKnown);
-            Assert.Equal(SeatBootstrap.WaitsForGroup, second.Consensus.View.Waits);
-            Assert.False(second.Consensus.Peers.Identity.Membership.IsKnown);
-        }
-        finally
-        {
-            first.Release();
-        }
+        var second = await StartAsync(MissingBackup);
+
+        await UntilAsync(() => second.Consensus.View.Waits is not null || second.Consensus.Failed.IsCompleted
+            || second.Consensus.Peers.Identity.Membership.IsKnown);
+        Assert.Equal(SeatBootstrap.WaitsForGroup, second.Consensus.View.Waits);
+        Assert.False(second.Consensus.Peers.Identity.Membership.IsKnown);
     }
 
     [Fact]

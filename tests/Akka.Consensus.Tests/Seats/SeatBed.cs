@@ -1,6 +1,6 @@
 using Akka.Configuration;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Seats;
 using Akka.Consensus.Tests.Journal;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
@@ -24,8 +24,6 @@ public abstract class SeatBed : TestBed
         await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
         await base.DisposeAsync();
     }
-
-    private protected static NodeId IdOf(Config chosen) => new(chosen.GetString("akka.consensus.node-id"));
 
     /// <summary>After it has recorded its address and its group, a sole voter does not change the table by itself.</summary>
     private protected static Task UntilIdleAsync(Replica voter) => UntilAsync(async () => await voter.TokenAsync() > 0
@@ -75,11 +73,11 @@ public abstract class SeatBed : TestBed
     /// <summary>Runs a statement, and returns its first value.</summary>
     protected object? Execute(string sql) => SqliteStatement.Execute(Connection, sql);
 
-    /// <summary>Chooses a seat without starting its node. The caller releases it.</summary>
-    protected Task<Config> ChooseSeatAsync()
+    /// <summary>Opens a seat without starting its node.</summary>
+    private protected Task<OwnSeat> OpenSeatAsync()
     {
         Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
-        return Task.Run(() => Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))));
+        return Task.Run(() => OwnSeat.In(Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))))!);
     }
 
     /// <param name="settings">Go below <c>akka.consensus</c>.</param>

@@ -106,7 +106,7 @@ public sealed class SeatHostSpec : TestBed
         var id = Consensus.Get(first.System()).Settings.NodeId;
         await StopAsync(first);
         await Task.Run(second.System);
-        Assert.True(ChosenSeat.IsOffered(id));
+        Assert.Equal(id.Value, OwnSeat.In(second.System().Settings.Config)!.ToConfig().GetString("akka.consensus.node-id"));
 
         first.Dispose();
 
@@ -150,8 +150,37 @@ public sealed class SeatHostSpec : TestBed
 
         var config = await Task.Run(() => Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))));
 
-        ChosenSeat.Claim(new(config.GetString("akka.consensus.node-id"))).Release();
+        OwnSeat.In(config)!.Dispose();
         Assert.Equal(value, config.GetString(Reuse));
+    }
+
+    [Fact]
+    public async Task Reading_the_settings_of_a_host_should_open_no_seat()
+    {
+        CreateDatabase();
+        using var host = Create();
+        var akka = host.Services.GetRequiredService<AkkaConfigurationBuilder>();
+
+        Assert.True(await Task.Run(() => akka.Setups.OfType<BootstrapSetup>().Single().Config.Value.HasPath("akka.consensus.in-database")));
+
+        Assert.Null(HostSetup.Of(akka).Seat.Opened);
+    }
+
+    [Fact]
+    public async Task The_result_of_Identify_should_pass_its_seat_to_one_ActorSystem_however_it_is_merged()
+    {
+        CreateDatabase();
+        Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)}, seats.takeover-wait = 1h }}";
+        var identified = await Task.Run(() => Consensus.Identify(settings.WithFallback(SqlPlugins.For(Provider, Connection))));
+        Config member = "akka { actor.provider = cluster, remote.dot-netty.tcp { hostname = \"127.0.0.1\", port = 0 } }";
+        var merged = Consensus.Identify(member.WithFallback(identified).WithFallback(Times).WithFallback(Silent));
+
+        var host = await StartAsync(Create(akka => akka.AddHocon(merged, HoconAddMode.Prepend)));
+
+        Assert.True(await TokenAsync(host) > 0);
+        Assert.Equal("seat-0", Consensus.Get(host.System()).Settings.Name);
+        var refusal = Assert.Throws<ConsensusConfigurationException>(() => Consensus.Get(StartSystem("second", merged)));
+        Assert.Contains("a new result of Consensus.Identify", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -225,9 +225,10 @@ public sealed class SeatShellSpec : TestBed
         var removed = await AddRemovedSeatAsync(voter);
         Insert(voter, removed.Prefix + RoleActor.PersistenceOf("default", Enum.Parse<Role>(roleWithRows)).Id, number: 1, [1]);
 
-        var id = IdOf(await ChooseSeatAsync());
+        var chosen = await ChooseSeatAsync();
 
-        ChosenSeat.Claim(id).Release();
+        OwnSeat.In(chosen)!.Dispose();
+        var id = IdOf(chosen);
         Assert.Equal((removed.Name, keepsId), (NodeName.Of(id), id == removed.Id));
     }
 
@@ -244,7 +245,7 @@ public sealed class SeatShellSpec : TestBed
             Assert.Contains("Remove akka.consensus.name", refusal.Message, StringComparison.Ordinal);
         }
 
-        ChosenSeat.Claim(IdOf(chosen)).Release();
+        OwnSeat.In(chosen)!.Dispose();
     }
 
     [Fact]

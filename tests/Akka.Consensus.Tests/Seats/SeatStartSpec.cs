@@ -64,7 +64,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
             .WithFallback(SqlPlugins.For("PostgreSQL", server.ConnectionTo("missing"))).WithFallback(Consensus.DefaultConfig());
 
         var refusal = Assert.Throws<JournalException>(() =>
-            SeatStart.Choose(ConsensusSettings.Create(config), config, ActorSystemSetup.Empty, waitsForDatabase: () => false));
+            SeatStart.Open(ConsensusSettings.Create(config), config, ActorSystemSetup.Empty, waitsForDatabase: () => false));
 
         Assert.Contains("database \"missing\" does not exist", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("between Build() and Run()", refusal.Message, StringComparison.Ordinal);

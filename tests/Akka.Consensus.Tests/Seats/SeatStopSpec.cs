@@ -28,10 +28,10 @@ public sealed class SeatStopSpec : TestBed
     [Fact]
     public async Task Process_1_should_exit_at_a_signal_while_it_waits_for_its_database()
     {
-        using var guard = new StartGuard(_exited.SetResult);
-        var choice = ChooseAsync(guard, $"Data Source={Folder}/missing/application.db");
+        using var seat = new OwnSeat(_exited.SetResult);
+        var choice = ChooseAsync(seat, $"Data Source={Folder}/missing/application.db");
 
-        guard.OnSignal(new PosixSignalContext(PosixSignal.SIGTERM));
+        seat.End.OnSignal(new PosixSignalContext(PosixSignal.SIGTERM));
 
         Assert.Equal(143, await _exited.Task.WaitAsync(Patience));
         await Assert.ThrowsAsync<OperationCanceledException>(() => choice);
@@ -40,13 +40,13 @@ public sealed class SeatStopSpec : TestBed
     [Fact]
     public async Task A_signal_that_the_host_handles_should_only_end_the_choice()
     {
-        using var guard = new StartGuard(_exited.SetResult);
+        using var seat = new OwnSeat(_exited.SetResult);
         var answer = new TaskCompletionSource();
         var asked = _faults.DelayAnswerAsync<Statement>(_ => true, answer.Task);
-        var choice = ChooseAsync(guard, Connection);
+        var choice = ChooseAsync(seat, Connection);
         await asked;
 
-        guard.OnSignal(new PosixSignalContext(PosixSignal.SIGTERM) { Cancel = true });
+        seat.End.OnSignal(new PosixSignalContext(PosixSignal.SIGTERM) { Cancel = true });
 
         await Assert.ThrowsAsync<OperationCanceledException>(() => choice);
         Assert.False(_exited.Task.IsCompleted);
@@ -56,13 +56,13 @@ public sealed class SeatStopSpec : TestBed
     [Fact]
     public async Task A_signal_should_release_a_seat_whose_ActorSystem_has_not_started()
     {
-        using var guard = new StartGuard(_exited.SetResult);
-        await ChooseAsync(guard, Connection);
+        using var seat = new OwnSeat(_exited.SetResult);
+        await ChooseAsync(seat, Connection);
 
-        guard.OnSignal(new PosixSignalContext(PosixSignal.SIGINT));
+        seat.End.OnSignal(new PosixSignalContext(PosixSignal.SIGINT));
 
         Assert.Equal(130, await _exited.Task.WaitAsync(Patience));
-        Assert.Throws<OperationCanceledException>(guard.HandOver);
+        Assert.Throws<OperationCanceledException>(seat.Claim);
         await (await StartAsync()).TokenAsync();
     }
 
@@ -160,11 +160,11 @@ public sealed class SeatStopSpec : TestBed
         return (holder, await StartAsync());
     }
 
-    private Task<Config> ChooseAsync(StartGuard guard, string connection)
+    private Task<OwnSeat> ChooseAsync(OwnSeat seat, string connection)
     {
         Config own = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)}, seats.takeover-wait = 1h }}";
         var config = own.WithFallback(SqlPlugins.For(Provider, connection)).WithFallback(Consensus.DefaultConfig());
-        return Task.Run(() => SeatStart.Choose(ConsensusSettings.Create(config), config, ActorSystemSetup.Create(_faults.Setup), guard))
+        return Task.Run(() => SeatStart.Open(ConsensusSettings.Create(config), config, ActorSystemSetup.Create(_faults.Setup), seat: seat))
             .WaitAsync(Patience);
     }
 
