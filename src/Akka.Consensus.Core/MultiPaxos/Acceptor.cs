@@ -89,7 +89,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     public void Tick(TimeSpan now, Effects effects)
     {
         _transfer.Tick();
-        _follower.Tick(effects);
+        _follower.Tick(now, effects);
         VotingPermission.Ask(effects);
         SendVotingStatus(effects);
     }
@@ -138,7 +138,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
             case Chosen when IsFull:
                 break;
             case Chosen chosen:
-                _follower.Receive(from.Node, chosen, effects);
+                _follower.Receive(_now, from.Node, chosen, effects);
                 _feed.Push(state, effects);
                 break;
             case Compacted gone when _transfer.Ballot is not null || _follower.IsActive:

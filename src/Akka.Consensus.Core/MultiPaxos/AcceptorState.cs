@@ -5,7 +5,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>
 /// The durable state of an acceptor: (promised, accepted ballot, log, commit index), and whether it may vote. Every change is one event,
-/// and the events restore the state. Only the commit index is stored later, with the next event. Not thread-safe.
+/// and the events restore the state. Only the commit index and the entries of <see cref="KeepChosen"/> are stored later. Not thread-safe.
 /// </summary>
 internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
 {
@@ -14,6 +14,9 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
 
     // The number of events that this journal has ever been given, also those that a checkpoint replaced. Never decreases.
     private long _position;
+
+    // The log after this index is chosen, and only in memory; null if the journal has the whole log. Always null on a voter.
+    private LogIndex? _unstoredAfter;
 
     /// <summary>The promised ballot: lower ballots are refused. Never decreases (P1).</summary>
     public Ballot Promised { get; private set; } = Ballot.Zero;
@@ -91,8 +94,8 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         PersistCheckpoint(effects);
     }
 
-    /// <summary>Stores the commit index now, because the membership depends on it.</summary>
-    public virtual void StoreCommitted(Effects effects) => Persist(new Appended(Accepted, _log.Last, [], Committed), effects);
+    /// <summary>Stores the commit index and the whole log now, because the membership depends on them.</summary>
+    public virtual void StoreCommitted(Effects effects) => StoreRest(effects);
 
     /// <summary>A node has registered this journal.</summary>
     /// <returns>Whether this was the last missing node, so that the acceptor may vote from now on.</returns>
@@ -146,16 +149,45 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     /// <returns>Whether the commit index has risen.</returns>
     public bool StoreChosen(LogIndex previous, IReadOnlyList<Command> entries, Effects effects)
     {
+        var hasRisen = KeepChosen(previous, entries);
+        StoreKept(effects);
+        return hasRisen;
+    }
+
+    /// <summary>
+    /// Like <see cref="StoreChosen"/>, but the entries are only in memory until <see cref="StoreKept"/>. A voter must call that before it
+    /// sends anything. A node becomes a voter only by a change of the membership, and <see cref="StoreCommitted"/> then stores them too.
+    /// </summary>
+    /// <returns>Whether the commit index has risen.</returns>
+    public bool KeepChosen(LogIndex previous, IReadOnlyList<Command> entries)
+    {
         var (before, count) = (Committed, entries.Count);
         var same = (int)Math.Clamp(_log.Start - previous, 0, count);
         while (same < count && previous + (same + 1) <= _log.Last && _log[previous + (same + 1)] == entries[same])
             same++;
-        Invariant.Require(same == count || previous + same >= Committed, "M1: a chosen entry never changes");
         if (same < count)
-            Store(Accepted, previous + same, [.. entries.Skip(same)], previous + count, effects);
+        {
+            Replace(previous + same, [.. entries.Skip(same)]);
+            _unstoredAfter ??= previous + same;
+        }
+
         Commit(previous + count);
         return Committed > before;
     }
+
+    /// <summary>Stores the entries that are only in memory.</summary>
+    /// <returns>Whether there were any.</returns>
+    public virtual bool StoreKept(Effects effects)
+    {
+        if (_unstoredAfter is null)
+            return false;
+        StoreRest(effects);
+        return true;
+    }
+
+    /// <summary>Whether the entries that are only in memory fill a batch.</summary>
+    public bool HasUnstoredBatch(GroupSettings settings) => _unstoredAfter is { } stored
+        && (_log.Last - stored >= settings.MaxBatchEntries || _log.BytesBetween(stored, _log.Last) >= settings.MaxBatchBytes);
 
     /// <summary>Drops the entries up to an index. Snapshots replace them.</summary>
     public void TrimUpTo(LogIndex index, Effects effects)
@@ -204,13 +236,23 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         effects.Persist(change);
     }
 
-    private void PersistCheckpoint(Effects effects) => Persist(new AcceptorCheckpoint(VotingPermission.Genesis!, _position + 1,
-        Promised, Accepted,
-        _log.Start, _log.FingerprintAt(_log.Start), _log.After(_log.Start), Committed)
+    private void StoreRest(Effects effects)
     {
-        Membership = Membership.Revision > 0 ? Membership : null,
-        IsAdmitted = VotingPermission.IsAdmitted,
-    }, effects);
+        var stored = _unstoredAfter ?? _log.Last;
+        _unstoredAfter = null;
+        Persist(new Appended(Accepted, stored, _log.After(stored), Committed), effects);
+    }
+
+    private void PersistCheckpoint(Effects effects)
+    {
+        _unstoredAfter = null;
+        Persist(new AcceptorCheckpoint(VotingPermission.Genesis!, _position + 1, Promised, Accepted,
+            _log.Start, _log.FingerprintAt(_log.Start), _log.After(_log.Start), Committed)
+        {
+            Membership = Membership.Revision > 0 ? Membership : null,
+            IsAdmitted = VotingPermission.IsAdmitted,
+        }, effects);
+    }
 
     private void Recover(AcceptorCheckpoint trimmed)
     {

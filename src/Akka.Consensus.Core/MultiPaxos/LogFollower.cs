@@ -15,6 +15,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSetting
     private NodeId? _source;
     private bool _hasProgressed;
     private int _turn;
+    private TimeSpan _nextRowAt = TimeSpan.MinValue;
 
     /// <summary>Whether the acceptor needs entries from others.</summary>
     public bool IsActive => Membership.Find(self) switch
@@ -34,6 +35,13 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSetting
     public LogIndex Applied { get; set; }
 
     private Membership Membership => state.Membership;
+
+    /// <summary>
+    /// Seats share one database, so a learner's row adds load there, and no durability. It has one use: if the database loses commits
+    /// while all voters crash, the learner notices that by missing the row. A single voter crashes too easily to do without any of them.
+    /// On its own disk, a learner's rows show that the disk works, and a recovery may have to start from them.
+    /// </summary>
+    private bool SavesRows => settings.HasSeats && Membership.Voters.Length > 1 && Membership.Find(self)?.Role == MemberRole.Learner;
 
     /// <summary>Another node has more of the log. A node that joins follows only a group that has added it.</summary>
     /// <exception cref="AmnesiaException">The log names another journal for this node, and this one has voted.</exception>
@@ -60,20 +68,22 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSetting
             effects.SendWhenDurable(from, report with { Version = Versions.Current, Release = settings.Release, IsFull = isFull });
     }
 
-    /// <summary>Stores entries that continue this log, and asks for more.</summary>
-    public void Receive(NodeId from, Chosen chosen, Effects effects)
+    /// <summary>Takes entries that continue this log, and asks for more.</summary>
+    public void Receive(TimeSpan now, NodeId from, Chosen chosen, Effects effects)
     {
         if (!IsActive || chosen.Previous < state.Log.Start || chosen.Previous > state.Committed
-            || state.Log.FingerprintAt(chosen.Previous) != chosen.Log || !state.StoreChosen(chosen.Previous, chosen.Entries, effects))
+            || state.Log.FingerprintAt(chosen.Previous) != chosen.Log || !state.KeepChosen(chosen.Previous, chosen.Entries))
             return;
+        StoreIfDue(now, effects);
         (_source, _hasProgressed) = (from, true);
         if (chosen.HasMore)
             Ask(effects);
     }
 
     /// <summary>Asks again. After a tick without news it asks the next voter, because only that one may know of a stop-sign.</summary>
-    public void Tick(Effects effects)
+    public void Tick(TimeSpan now, Effects effects)
     {
+        StoreIfDue(now, effects);
         if (IsActive && !_hasProgressed && Membership.Voters.Remove(self) is { IsEmpty: false } others)
             _source = others[_turn = (_turn + 1) % others.Length];
         _hasProgressed = false;
@@ -91,6 +101,14 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSetting
         if (Membership.IsVoter(by))
             _contradicting.Add(by);
         return _contradicting.Count > Membership.Voters.Length / 2;
+    }
+
+    /// <summary>The first entry after a quiet time is stored immediately, so any loss of over one interval includes a row.</summary>
+    private void StoreIfDue(TimeSpan now, Effects effects)
+    {
+        var isDue = !SavesRows || now >= _nextRowAt || state.HasUnstoredBatch(settings);
+        if (isDue && state.StoreKept(effects))
+            _nextRowAt = now + settings.ElectionTimeout;
     }
 
     private void Ask(Effects effects)
