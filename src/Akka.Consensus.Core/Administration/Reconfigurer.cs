@@ -18,13 +18,13 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     private long _proposed;
 
     /// <summary>Whether this node would found a group alone if it lost its disk. Its group must not grow, or there could be two.</summary>
-    public bool IsSoleFounder { get; init; }
+    public bool IsSoleFounder { get; set; }
 
     /// <summary>The maps that lose a copy with a founder.</summary>
-    public FounderMaps Maps { get; init; } = FounderMaps.None;
+    public FounderMaps Maps { get; set; } = FounderMaps.None;
 
     /// <summary>Decides the changes that no operator asks for.</summary>
-    public Autopilot Autopilot { get; init; } = new(Roster.OfFixedIds(self, settings.ElectionTimeout), settings);
+    public Autopilot Autopilot { get; set; } = new(Roster.OfFixedIds(self, settings.ElectionTimeout), settings);
 
     /// <summary>The newest membership that this node knows. While it serves as the leader, there is no newer one.</summary>
     public Membership Membership => _applied?.Revision > leader.Membership.Revision ? _applied : leader.Membership;

@@ -33,7 +33,7 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     public IEnumerable<MachineReport> Reports => _told.Values.Select(told => told.Report);
 
     /// <summary>Called with a report whose condition or problem is new.</summary>
-    public Action<MachineReport>? Changed { get; init; }
+    public Action<MachineReport>? Changed { get; set; }
 
     /// <summary>The name of a state machine whose state here is not the majority's; null if there is none.</summary>
     public string? FindDiffering() => table.Machines.Values.FirstOrDefault(m => m.Verdict == StateMachineCondition.Differs)?.Name;

@@ -22,7 +22,7 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     public Membership Membership { get; set; } = Membership.Unknown;
 
     /// <summary>The state machines of this node. As the leader, it installs those that the log lacks.</summary>
-    public IReadOnlyList<RegisteredStateMachine> Registered { get; init; } = [];
+    public IReadOnlyList<RegisteredStateMachine> Registered { get; set; } = [];
 
     /// <summary>Admits or refuses commands.</summary>
     public CommandAdmission Admission { get; init; } = new(settings);

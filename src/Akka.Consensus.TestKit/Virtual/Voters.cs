@@ -19,18 +19,16 @@ internal sealed class Voters
         var quorum = Quorum.Majority([.. Nodes.Select(node => node.Id)]);
         foreach (var node in Nodes)
         {
-            var cores = new VoterCores(node.Id, quorum, settings.Consensus, settings.Machines, random, wallClock: null);
+            var cores = VoterCores.Of(node.Id, quorum, settings.Consensus, settings.Machines, random, wallClock: null);
             var log = timeline.LogOf(node.Name);
-            Add(Role.Acceptor, cores.NewAcceptor);
-            Add(Role.Proposer, cores.NewProposer);
-            Add(Role.Learner, () => cores.NewLearner(
-                (name, thrown) => log.Error("The state machine '{0}' failed: {1}", name, thrown.Message),
-                report => Actors.Hooks.ReplicaHooks.Log(report, log)).Role);
-            Add(Role.RegisterAcceptor, cores.NewRegisterAcceptor);
-            Add(Role.RegisterProposer, cores.NewRegisterProposer);
-            Add(Role.RegisterLearner, cores.NewRegisterLearner);
 
-            void Add(Role role, Func<IRole> create) => Group.Add(node, new RoleAddress(role, node.Name), create);
+            // A simulation has no transactions.
+            foreach (var role in VoterCores.Roles.Except([Role.CommitAcceptor, Role.Coordinator]))
+                Group.Add(node, new RoleAddress(role, node.Name), role == Role.Learner ? NewLearner : () => cores.New(role));
+
+            IRole NewLearner() => cores.NewLearner(
+                (name, thrown) => log.Error("The state machine '{0}' failed: {1}", name, thrown.Message),
+                report => Actors.Hooks.ReplicaHooks.Log(report, log)).Role;
         }
 
         foreach (var node in Nodes)

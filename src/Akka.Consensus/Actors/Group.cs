@@ -32,15 +32,19 @@ internal sealed class Group : UntypedActor
         var settings = consensus.Settings;
         var quorum = settings.StartsOutside ? Quorum.None : Quorum.Majority(settings.Members);
         _cores = VoterCores.OfProcess(settings.NodeId, quorum, consensus);
-        Supervise(Role.Acceptor, NewAcceptor);
-        Supervise(Role.Learner, NewLearner);
-        Supervise(Role.Proposer, NewProposer);
-        Supervise(Role.RegisterAcceptor, _cores.NewRegisterAcceptor);
-        Supervise(Role.RegisterProposer, _cores.NewRegisterProposer);
-        Supervise(Role.RegisterLearner, _cores.NewRegisterLearner);
         var active = ActiveTransactions.Get(Context.System);
-        Supervise(Role.CommitAcceptor, _cores.NewCommitAcceptor);
-        Supervise(Role.Coordinator, _ => NewCoordinator(active));
+        foreach (var role in VoterCores.Roles)
+        {
+            Supervise(role, role switch
+            {
+                Role.Acceptor => NewAcceptor,
+                Role.Proposer => NewProposer,
+                Role.Learner => NewLearner,
+                Role.Coordinator => _ => NewCoordinator(active),
+                _ => _ => new RoleIncarnation(_cores.New(role), new RoleHooks()),
+            });
+        }
+
         OpenGateway();
     }
 
@@ -125,8 +129,6 @@ internal sealed class Group : UntypedActor
             report => ReplicaHooks.Log(report, log));
         return new RoleIncarnation(learner, new ReplicaHooks(learner, keeper, locks.History, _consensus.View, log));
     }
-
-    private void Supervise(Role role, Func<IRole> core) => Supervise(role, _ => new RoleIncarnation(core(), new RoleHooks()));
 
     /// <summary>Each incarnation of the actor gets a new core: any state that is not in the journal ends with the old one.</summary>
     private void Supervise(Role role, Func<ILoggingAdapter, RoleIncarnation> begin)

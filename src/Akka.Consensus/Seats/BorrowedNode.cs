@@ -82,29 +82,17 @@ internal sealed class BorrowedNode
 
     private void Serve(SeatStore store, OpenJournal journal)
     {
+        // The process's own node reports the faults of a state machine.
         var cores = VoterCores.OfProcess(Id, Quorum.None, _consensus);
-        Dictionary<Role, Func<IRole>> roles = new()
-        {
-            [Role.Acceptor] = cores.NewAcceptor,
-
-            // The process's own node reports the faults of a state machine.
-            [Role.Learner] = () => cores.NewLearner((_, _) => { }, _ => { }).Role,
-            [Role.Proposer] = cores.NewProposer,
-            [Role.RegisterAcceptor] = cores.NewRegisterAcceptor,
-            [Role.RegisterProposer] = cores.NewRegisterProposer,
-            [Role.RegisterLearner] = cores.NewRegisterLearner,
-            [Role.CommitAcceptor] = cores.NewCommitAcceptor,
-            [Role.Coordinator] = cores.NewCoordinator,
-        };
-        var loading = store.LoadAsync(journal, roles.Keys.Select(IdOf), IdOf(Role.Learner), _log);
+        var loading = store.LoadAsync(journal, VoterCores.Roles.Select(IdOf), IdOf(Role.Learner), _log);
         if (!TryAwait(loading))
             return;
         if (loading.Result is { } failure)
             throw failure;
         _consensus.Peers.Borrowed.Add(Id, _router);
-        foreach (var (role, newCore) in roles)
+        foreach (var role in VoterCores.Roles)
         {
-            _roles[role] = _system.SystemActorOf(RoleActor.PropsOf(role, _ => Begin(newCore()), _consensus, _router, journal),
+            _roles[role] = _system.SystemActorOf(RoleActor.PropsOf(role, _ => Begin(cores.New(role)), _consensus, _router, journal),
                 $"consensus-borrowed-{_loan.Seat.Name}-{RolePaths.NameOf(role)}-{Guid.NewGuid():N}");
         }
 

@@ -33,7 +33,7 @@ internal sealed class LogCluster
             ItemLimits = new ItemLimits(plan.Group.MaxBatchBytes, plan.Limits.AnswerBytes),
             AllowsUnknownAddresses = plan.Attackers > 0,
         };
-        Deployment = plan.Machines is { } machines ? new Deployment(world, machines, NodeMachines.Sound.Registered) : null;
+        Deployment = plan.Machines is { } machines ? new Deployment(world, machines, LogCores.SoundMachines.Registered) : null;
         Voters = [.. nodes.Select(n => new Voter(this, n))];
         Watch = new Watch(this);
         Group.Observers.AddFacts(Watch);

@@ -1,3 +1,4 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;

@@ -35,7 +35,7 @@ internal sealed class Watch : Observer
         Cluster = cluster;
         Majority = cluster.Plan.Nodes / 2 + 1;
         Chosen = new ChosenLog(Majority, cluster.World.Violate);
-        Locks = new LockHistory(cluster.Cores.NewTable(cluster.Plan.Limits, NodeMachines.Sound), cluster.Plan.Limits);
+        Locks = new LockHistory(cluster.Cores.NewTable(cluster.Plan.Limits, LogCores.SoundMachines), cluster.Plan.Limits);
         Machines = cluster.Deployment is { } deployment
             ? new MachineChecker(cluster.Group, deployment, cluster.Plan.Group, cluster.Plan.Limits)
             : null;

@@ -82,7 +82,8 @@ internal sealed partial class FleetRun
         (var voters, _mostVoters) = _random.Pick([(3, 3), (3, 5), (3, 5), (5, 5)]);
         var hasZones = _random.Percent(50);
         _world = request.NewWorld(faults, maxNodes: 64, serializes: false);
-        _cluster = new MembersCluster(_world, new MembersPlan(faults, Founders: 0, LosesDisks: false, settings, 1024, Ending.None), cores);
+        _cluster = new MembersCluster(_world, new MembersPlan(faults, Founders: 0, LosesDisks: false, settings, 1024, Ending.None), cores,
+            hasWallClocks: false);
         _fleet = new Fleet(_cluster, voters, _mostVoters - voters, index => hasZones ? $"zone-{index / 2 % 3}" : "");
         _cluster.AcceptorStepped += Observe;
     }

@@ -27,7 +27,7 @@ internal sealed class WrongHandOver(HandOverFlaw flaw) : MembersCores
     public override Autopilot NewAutopilot(Roster roster, GroupSettings settings) =>
         flaw == HandOverFlaw.ChangeDoesNotWait ? new Impatient(roster, settings) : base.NewAutopilot(roster, settings);
 
-    public override CoordinatorRole NewCoordinators(NodeId self, Quorum founders, CommitSettings settings, ulong seed)
+    public override CoordinatorRole NewCoordinators(NodeId self, Quorum founders, CommitSettings settings, long serialFloor, ulong seed)
     {
         settings = flaw == HandOverFlaw.AbortSentOnce ? settings with { MaxAborts = 0 } : settings;
         var state = flaw == HandOverFlaw.BeginningNotStored ? new Unstored(self, settings) : new CoordinatorState(self, settings);

@@ -1,25 +1,25 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Configuration;
-using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
-using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Machines;
-using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
+using VoterCores = Akka.Consensus.Actors.VoterCores;
 
 namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>Nodes with all the roles of a member: the founders, and others that wait to be added.</summary>
 internal sealed class MembersCluster : Observer
 {
-    public MembersCluster(World world, MembersPlan plan, MembersCores cores)
+    // Without them, tokens begin at 1, as in a group that an earlier release has created.
+    private readonly bool _hasWallClocks;
+
+    public MembersCluster(World world, MembersPlan plan, MembersCores cores, bool hasWallClocks)
     {
-        (World, Plan, Cores) = (world, plan, cores);
+        (World, Plan, Cores, _hasWallClocks) = (world, plan, cores, hasWallClocks);
         Group = new Group(world);
         Nodes = [.. world.AddNodes(plan.Founders == 0 ? 0 : MembersPlan.Nodes)];
         Deployment = plan.Machines is { } machines ? new Deployment(world, machines, [MapRequests.Registered]) : null;
@@ -57,9 +57,6 @@ internal sealed class MembersCluster : Observer
 
     /// <summary>Finds the node in whose process the clients run. While there is none, they try random nodes.</summary>
     public Func<NodeId?>? Gateway { get; set; }
-
-    /// <summary>Without them, tokens begin at 1, as in a group that an earlier release has created.</summary>
-    public bool HasWallClocks { get; set; }
 
     public Node? Leader => Nodes.Find(n => RoleOf(n, Role.Proposer).Core is AdministeredLeader { Leader.IsServing: true });
 
@@ -134,40 +131,30 @@ internal sealed class MembersCluster : Observer
 
     private void AddRoles(Node node, Quorum quorum)
     {
-        var (id, settings, commit, limits) = (node.Id, Plan.Group, new CommitSettings(), SinglePaxos.RegisterLimits.Standard);
-        Add(Role.Acceptor, () => Cores.NewAcceptor(id, quorum, settings, (long)World.Random.Next()));
-        Add(Role.Proposer, () =>
+        var cores = new VoterCores(node.Id, quorum, Plan.Group, new CommitSettings(), () => Deployment?.RegisteredOn(node) ?? [],
+            () => NewRoster(node), () => (long)World.Random.Next(), () => Deployment is null ? 0 : World.Random.Between(1, int.MaxValue),
+            _hasWallClocks ? Cores.WallClockOf(node.Id, World) : null)
         {
-            var leader = Cores.NewLeaderRole(id, quorum, settings, Cores.NewProposer(id, quorum, settings),
-                [new StateMachineInstaller(Deployment?.RegisteredOn(node) ?? []), Cores.NewSupervisor(id, settings)]);
-            if (HasWallClocks)
-                leader.WallClock = () => Cores.WallClock(World);
-            if (!Templates.TryGetValue(node, out var template))
-                return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
-            var roster = new Roster(id, Cores.NewBootstrap(id, template, settings.ElectionTimeout), settings.ElectionTimeout)
-            {
-                ExtraVoters = template.ExtraVoters,
-                Zone = template.Zone,
-                Times = new VoterTimes(settings.ElectionTimeout) { Probation = Template.Probation },
-            };
-            roster.Bootstrap.Search = Search.Complete;
-            var reconfigurer = new Reconfigurer(id, leader, settings) { Autopilot = Cores.NewAutopilot(roster, settings) };
-            return new AdministeredLeader(id, settings, leader, reconfigurer) { Roster = roster, Clock = Cores.NewClock(settings) };
-        });
-        Add(Role.Learner, () =>
-        {
-            var table = Cores.NewTable(TableLimits.Standard, new NodeMachines(Deployment?.RegisteredOn(node) ?? [], settings));
-            table.Machines.Instance = Deployment is null ? 0 : World.Random.Between(1, int.MaxValue);
-            var observed = new ObservedStateMachine(table, (index, entry) => Group.Delivered(RoleOf(node, Role.Learner), index, entry));
-            var learner = Cores.NewLearner(id, quorum, settings, observed);
-            return new ReplicaRole(id, settings, learner, table, Cores.NewKeeper(id, settings, learner, table.Machines));
-        });
-        Add(Role.RegisterAcceptor, () => Cores.NewRegisterAcceptor(id, Plan.PageSize));
-        Add(Role.RegisterProposer, () => new SinglePaxos.Proposer(id, quorum, limits, World.Random.Next()));
-        Add(Role.RegisterLearner, () => new SinglePaxos.Learner(id, limits));
-        Add(Role.CommitAcceptor, () => new AcceptorRole(id, commit));
-        Add(Role.Coordinator, () => Cores.NewCoordinators(id, quorum, commit, World.Random.Next()));
+            Parts = Cores,
+            RegisterPageSize = Plan.PageSize,
+            Observe = table => new ObservedStateMachine(table, (index, entry) => Group.Delivered(RoleOf(node, Role.Learner), index, entry)),
+        };
+        foreach (var role in VoterCores.Roles)
+            Group.Add(node, new RoleAddress(role, node.Id.Value), () => cores.New(role));
+    }
 
-        void Add(Role role, Func<IRole> create) => Group.Add(node, new RoleAddress(role, id.Value), create);
+    private Roster NewRoster(Node node)
+    {
+        var timeout = Plan.Group.ElectionTimeout;
+        if (!Templates.TryGetValue(node, out var template))
+            return Roster.OfFixedIds(node.Id, timeout);
+        var roster = new Roster(node.Id, Cores.NewBootstrap(node.Id, template, timeout), timeout)
+        {
+            ExtraVoters = template.ExtraVoters,
+            Zone = template.Zone,
+            Times = new VoterTimes(timeout) { Probation = Template.Probation },
+        };
+        roster.Bootstrap.Search = Search.Complete;
+        return roster;
     }
 }

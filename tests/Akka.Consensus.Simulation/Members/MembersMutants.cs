@@ -169,10 +169,10 @@ internal sealed class QuorumsMixed : MembersCores
 /// <summary>A register acceptor votes without the votes of the former acceptors.</summary>
 internal sealed class RegistersNotMerged : MembersCores
 {
-    public override RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) =>
-        new Wrong(self, pageSize);
+    public override RegisterAcceptor NewRegisterAcceptor(NodeId self, AcceptedSecret secret, int pageSize) =>
+        new Wrong(self, secret, pageSize);
 
-    private sealed class Wrong(NodeId self, int pageSize) : RegisterAcceptor(self, new(self), default, pageSize)
+    private sealed class Wrong(NodeId self, AcceptedSecret secret, int pageSize) : RegisterAcceptor(self, new(self), secret, pageSize)
     {
         protected override bool VotesIn(long configuration) => configuration == Membership.Configuration;
     }
@@ -181,10 +181,10 @@ internal sealed class RegistersNotMerged : MembersCores
 /// <summary>A register acceptor keeps voting in a sealed configuration.</summary>
 internal sealed class RegistersNotFrozen : MembersCores
 {
-    public override RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) =>
-        new Wrong(self, pageSize);
+    public override RegisterAcceptor NewRegisterAcceptor(NodeId self, AcceptedSecret secret, int pageSize) =>
+        new Wrong(self, secret, pageSize);
 
-    private sealed class Wrong(NodeId self, int pageSize) : RegisterAcceptor(self, new(self), default, pageSize)
+    private sealed class Wrong(NodeId self, AcceptedSecret secret, int pageSize) : RegisterAcceptor(self, new(self), secret, pageSize)
     {
         protected override bool VotesIn(long configuration) => base.VotesIn(configuration) || configuration < Membership.Configuration;
     }
@@ -193,10 +193,10 @@ internal sealed class RegistersNotFrozen : MembersCores
 /// <summary>The votes of one former acceptor are enough for a merge.</summary>
 internal sealed class RegistersMergedFromOne : MembersCores
 {
-    public override RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) =>
-        new Wrong(self, pageSize);
+    public override RegisterAcceptor NewRegisterAcceptor(NodeId self, AcceptedSecret secret, int pageSize) =>
+        new Wrong(self, secret, pageSize);
 
-    private sealed class Wrong(NodeId self, int pageSize) : RegisterAcceptor(self, new(self), default, pageSize)
+    private sealed class Wrong(NodeId self, AcceptedSecret secret, int pageSize) : RegisterAcceptor(self, new(self), secret, pageSize)
     {
         protected override Quorum FormerQuorum() =>
             Membership.Former.IsEmpty ? Quorum.None : new Quorum(Membership.Former, phase1: 1, Membership.Former.Length);

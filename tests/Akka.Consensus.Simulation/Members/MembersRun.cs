@@ -27,7 +27,7 @@ internal sealed class MembersRun
     {
         var plan = MembersPlan.Of(request).WithMap(request.Seed, calm);
         _world = request.NewWorld(plan.Faults);
-        _cluster = new MembersCluster(_world, plan, cores) { HasWallClocks = request.Seed % 4 == 0 };
+        _cluster = new MembersCluster(_world, plan, cores, hasWallClocks: request.Seed % 4 == 0);
         _faults = new MemberFaults(_cluster);
         _machines = _cluster.Deployment is { } deployment ? new MembersMachines(_cluster, deployment) : null;
         _participants = [_cluster.AddParticipant(_seen), _cluster.AddParticipant(_seen)];

@@ -30,7 +30,7 @@ internal sealed class TemplateRun
     public TemplateRun(RunRequest request, MembersPlan plan, MembersCores cores)
     {
         _world = request.NewWorld(plan.Faults, MaxNodes);
-        _cluster = new MembersCluster(_world, plan.WithNames(), cores) { HasWallClocks = true };
+        _cluster = new MembersCluster(_world, plan.WithNames(), cores, hasWallClocks: true);
         _pods = new Pods(_cluster, voters: Random.Pick([3, 3, 5])) { Listed = Random.Percent(50) ? null : MaxNodes };
         _checker = new TemplateChecker(_cluster);
         _faults = new TemplateFaults(_cluster, _pods);

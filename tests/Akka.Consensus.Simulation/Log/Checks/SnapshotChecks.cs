@@ -5,7 +5,6 @@ using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Kit;
-using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
@@ -42,7 +41,7 @@ internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
         }
 
         _states[snapshot.Index] = snapshot.State.ToArray();
-        var restored = Cluster.Cores.NewTable(TableLimits.Standard, NodeMachines.Sound);
+        var restored = Cluster.Cores.NewTable(TableLimits.Standard, LogCores.SoundMachines);
         restored.Read(new StateReader(snapshot.State.Join()));
         if (TableComparison.Difference(restored, Watch.Locks, snapshot.Index) is { } shown)
             throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} that is not what was there: {shown}");

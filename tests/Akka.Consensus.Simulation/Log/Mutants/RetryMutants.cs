@@ -1,8 +1,8 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 

@@ -1,7 +1,7 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 

@@ -1,10 +1,10 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
-using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 

@@ -25,9 +25,9 @@ internal sealed class SeatedGroup
 
     public SeatedGroup(World world, JointPlan plan, SeatedGroupCores cores, SeatCores shell)
     {
-        (Plan, _shell, cores.Schedule) = (plan, shell, world.Schedule);
+        (Plan, _shell) = (plan, shell);
         var members = new MembersPlan(world.Plan, Founders: 0, LosesDisks: false, plan.Group, PageSize: 1024, Ending.None);
-        Cluster = new MembersCluster(world, members, cores);
+        Cluster = new MembersCluster(world, members, cores, hasWallClocks: true);
         Cluster.Group.Route = Route;
         Cluster.AcceptorStepped += Observe;
         Cluster.Log.IsFenced = node => !_processes[node].HasHold;

@@ -23,10 +23,6 @@ internal enum GroupFlaw
 /// <summary>The cores of the nodes of a <see cref="JointRun"/>, possibly with a flaw.</summary>
 internal sealed class SeatedGroupCores(GroupFlaw flaw = GroupFlaw.None) : MembersCores
 {
-    private static readonly TimeSpan StartOfTheRun = TimeSpan.FromSeconds(1_800_000_000);
-
-    public Schedule? Schedule { get; set; }
-
     /// <summary>Whether the log begins in format 6, with tokens of epoch 0, as in the restored dump of an earlier release.</summary>
     public bool HasOldLog { get; init; }
 
@@ -36,14 +32,14 @@ internal sealed class SeatedGroupCores(GroupFlaw flaw = GroupFlaw.None) : Member
             Format = HasOldLog ? Versions.Sixth : Versions.Current,
         };
 
+    /// <summary>The wall clocks differ by up to 2 s, which is less than a restore takes.</summary>
+    public override Func<TimeSpan>? WallClockOf(NodeId self, Kit.World world) =>
+        flaw == GroupFlaw.TokensNotRaised ? null : () => WallClock(world) + TimeSpan.FromSeconds(self.Value[^1] % 3);
+
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
         IReadOnlyList<ILeaderWatch> machines)
     {
-        // The wall clocks differ by up to 2 s, which is less than a restore takes.
-        var offset = TimeSpan.FromSeconds(self.Value[^1] % 3);
         var role = base.NewLeaderRole(self, quorum, settings, proposer, machines);
-        if (flaw != GroupFlaw.TokensNotRaised)
-            role.WallClock = () => StartOfTheRun + offset + TimeSpan.FromMicroseconds(Schedule!.Now);
         if (flaw == GroupFlaw.GrantsInFormat6)
             role.MeetOlderNode(new Effects());
         return role;
