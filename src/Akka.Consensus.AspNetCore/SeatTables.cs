@@ -1,9 +1,9 @@
+using Akka.Consensus.Seats.Database;
 using Akka.Hosting;
-using Akka.Persistence.Sql.Hosting;
 
 namespace Akka.Consensus.Hosting;
 
-/// <summary>Configures Akka.Persistence.Sql for an application that stores only seats with it.</summary>
+/// <summary>Names the database and the tables of the seats, in the settings of Akka.Persistence.Sql. It loads no plugin.</summary>
 internal static class SeatTables
 {
     // PostgreSQL cuts names at 63 bytes, and the plugin derives the names of its indexes from those of the tables.
@@ -26,19 +26,24 @@ internal static class SeatTables
                 + "letters, digits or '_', and must not begin with a digit.");
         }
 
-        // The plugin's script for MySQL needs this option. A later value in the application's string takes precedence.
-        var (provider, options) = database switch
+        var provider = database switch
         {
-            ConsensusDatabase.PostgreSql => ("PostgreSQL", ""),
-            ConsensusDatabase.MySql => ("MySqlConnector", "Allow User Variables=true;"),
-            ConsensusDatabase.SqlServer => ("SqlServer", ""),
-            _ => ("SQLite.MS", ""),
+            ConsensusDatabase.PostgreSql => "PostgreSQL",
+            ConsensusDatabase.MySql => "MySqlConnector",
+            ConsensusDatabase.SqlServer => "SqlServer",
+            _ => SqliteDialect.Provider,
         };
-        akka.WithSqlPersistence(options + connectionString, provider, autoInitialize: replica.CreateTables ?? true);
+        var settings = new Hocon("akka.persistence");
+        foreach (var (kind, type) in new[] { ("journal", PluginSections.JournalClass), ("snapshot-store", PluginSections.SnapshotsClass) })
+        {
+            settings.Add($"{kind}.plugin", $"akka.persistence.{kind}.sql").Add($"{kind}.sql.class", $"{type}, {SqlPlugin.Name}")
+                .Add($"{kind}.sql.provider-name", provider).Add($"{kind}.sql.connection-string", connectionString)
+                .Add($"{kind}.sql.auto-initialize", replica.CreateTables ?? true);
+        }
 
         // The journal and the snapshots keep the plugin's names, so that an application which moves here from the separate calls finds its
-        // group. Seats have no tags, but the plugin deletes from that table, which must not be the application's own "tags".
-        akka.AddHocon(new Hocon("akka.persistence")
+        // group. Seats have no tags, but the plugin needs that table, which must not be the application's own "tags".
+        akka.AddHocon(settings
             .Add("journal.sql.default.journal.table-name", $"{prefix}journal")
             .Add("journal.sql.default.tag.table-name", $"{prefix}journal_tags")
             .Add("snapshot-store.sql.default.snapshot.table-name", $"{prefix}snapshot").ToConfig(), HoconAddMode.Prepend);

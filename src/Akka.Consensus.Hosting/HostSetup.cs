@@ -136,7 +136,7 @@ internal sealed class HostSetup : Setup
             && !provider.Contains(nameof(LocalActorRefProvider), StringComparison.Ordinal);
 
         // A seat gets only the setups that concern its database. Others may refer to the application's services.
-        var plugins = ActorSystemSetup.Create([.. _builder.Setups.Where(setup => setup is StatementInterceptor
+        var plugins = ActorSystemSetup.Create([.. _builder.Setups.Where(setup => setup is StatementInterceptor or SeatDataSourceSetup
             || setup.GetType().Name.EndsWith("DataOptionsSetup", StringComparison.Ordinal))]);
         if (node is SeatSetup seated)
             return Seat.Choose(seated, plugins, RequireProtections).SafeWithFallback(SeatSetup.ExclusivePort(config));

@@ -1,7 +1,7 @@
 namespace Akka.Consensus.Core.Seats;
 
 /// <summary>
-/// One direct statement that counts rows of the journal, and may update one in the same transaction. Without the update, any server may
+/// One statement that counts rows of the journal, and may update one in the same transaction. Without the update, any server may
 /// answer, also a standby. With it, the answer is the primary's, and all that it shows is durable once the commit is acknowledged.
 /// </summary>
 /// <param name="ranges">Get their results.</param>
@@ -15,11 +15,8 @@ internal class CheckRows(IReadOnlyList<RowRange> ranges) : Statement
     /// <summary>Whether the row to update exists. If not, the server accepts writes, but need not have committed anything.</summary>
     public bool HasUpdated { get; set; }
 
-    /// <summary>Whether it has failed because a right, a trigger or another rule of the table forbids the update.</summary>
-    public bool IsDenied { get; set; }
-
-    /// <summary>Whether the server is a standby, or its commits wait for one. An operator can cancel that wait at any moment.</summary>
-    public bool HasStandby { get; set; }
+    /// <summary>Whether the server says that it is a standby. Not every standby does.</summary>
+    public bool IsStandby { get; set; }
 }
 
 /// <summary>Also reads the table of seats.</summary>

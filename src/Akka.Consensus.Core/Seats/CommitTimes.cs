@@ -7,7 +7,7 @@ namespace Akka.Consensus.Core.Seats;
 /// </summary>
 internal sealed record CommitTimes
 {
-    /// <summary>The application sets the timeouts of an insert, and drivers count them in whole seconds.</summary>
+    /// <summary>A slower insert is confirmed by an update. Drivers and proxies count their timeouts in whole seconds.</summary>
     public TimeSpan QuickInsert { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The timeout of an update, whatever the application has set.</summary>

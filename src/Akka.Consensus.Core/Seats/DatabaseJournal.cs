@@ -39,42 +39,44 @@ internal abstract class DatabaseJournal(CommitTimes commits)
     /// <summary>Fails while an insert could leave a gap behind rows that the database has lost.</summary>
     protected abstract IEnumerable<Statement> Prepare(bool isRetry, Outcome attempt);
 
+    /// <summary>The read that follows the last insert of a first attempt.</summary>
+    protected abstract CheckSeats NewRead(IReadOnlyList<RowBatch> batches);
+
     /// <summary>Succeeds if the stored batches count.</summary>
     /// <param name="batches">The batches.</param>
-    /// <param name="isDurable">Whether all inserts were acknowledged before any timeout. If not, a later commit must be (rule 9).</param>
+    /// <param name="read">Null unless all inserts were acknowledged before any timeout. A later commit must then be (rule 9).</param>
     /// <param name="attempt">Gets the failure.</param>
-    protected abstract IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt);
+    protected abstract IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, CheckSeats? read, Outcome attempt);
 
     /// <summary>A failure of <c>attempt</c> is worth a retry.</summary>
     private IEnumerable<Statement> Attempt(IReadOnlyList<RowBatch> batches, bool isRetry, Outcome attempt, Outcome outcome)
     {
-        var isDurable = !isRetry;
+        var read = isRetry ? null : NewRead(batches);
         foreach (var batch in batches)
         {
-            var steps = attempt.Sequence(_ => Prepare(isRetry, attempt), _ => Store(batch, isRetry, attempt, outcome));
-            foreach (var statement in Subprocedure.Expand(steps))
-            {
-                yield return statement;
-                isDurable &= statement is not InsertRows || statement.Duration < commits.QuickInsert;
-            }
-
+            yield return new Subprocedure(Prepare(isRetry, attempt));
+            if (attempt.HasFailed)
+                yield break;
+            var insert = new InsertRows(batch) { Check = ReferenceEquals(batch, batches[^1]) ? read : null };
+            yield return isRetry ? new Subprocedure(InsertAgain(insert, attempt, outcome)) : insert;
+            if (!isRetry && !attempt.Fails(insert) && insert.Duration >= commits.QuickInsert)
+                read = null;
             if (attempt.HasFailed || outcome.HasFailed)
                 yield break;
         }
 
-        yield return new Subprocedure(Confirm(batches, isDurable, attempt));
+        yield return new Subprocedure(Confirm(batches, read, attempt));
     }
 
-    private static IEnumerable<Statement> Store(RowBatch batch, bool mayBeStored, Outcome attempt, Outcome outcome)
+    private static IEnumerable<Statement> InsertAgain(InsertRows insert, Outcome attempt, Outcome outcome)
     {
-        var highest = new ReadHighest(batch.Stream);
-        if (mayBeStored)
-            yield return highest;
+        var (batch, highest) = (insert.Batch, new ReadHighest(insert.Batch.Stream));
+        yield return highest;
         if (attempt.Fails(highest))
             yield break;
 
         // A failed insert may have been stored. Each row has the checksum of the one before, so the last one stands for all.
-        Statement next = highest.Number < batch.First ? new InsertRows(batch) : new ReadRow(batch.Stream, batch.Last);
+        Statement next = highest.Number < batch.First ? insert : new ReadRow(batch.Stream, batch.Last);
         yield return next;
         if (!attempt.Fails(next) && next is ReadRow found && found.Row?.SequenceEqual(batch.Rows[^1]) != true)
             outcome.Failure = $"A late write of a former process has taken row {batch.First} of '{batch.Stream}'.";

@@ -33,18 +33,12 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
         RequireSeat();
         if (_loaded.Contains(stream))
             yield break;
-        var (known, found) = (Math.Max(holder.Seat!.RowBase, Rows.Highest(stream)), new List<Row>());
-        ReadRows page;
-        do
-        {
-            yield return page = new ReadRows(stream, (found.Count == 0 ? known : found[^1].Number) + 1);
-            if (outcome.Fails(page))
-                yield break;
-            found.AddRange(page.Rows);
-        }
-        while (page.Rows.Count > 0);
-
-        var range = RowRange.After(stream, known);
+        var known = Math.Max(holder.Seat!.RowBase, Rows.Highest(stream));
+        var read = new ReadRows(stream, known + 1);
+        yield return read;
+        if (outcome.Fails(read))
+            yield break;
+        var (range, found) = (RowRange.After(stream, known), read.Rows);
         yield return new Subprocedure(ConfirmReplay(range, found, outcome));
         if (outcome.HasFailed)
             yield break;
@@ -122,23 +116,19 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
     protected override IEnumerable<Statement> Prepare(bool isRetry, Outcome attempt) =>
         isRetry || holder.View.IsDueAt(holder.View.Now) || holder.Repair.IsIncomplete ? Verify([], attempt) : [];
 
-    /// <summary>
-    /// Rule 3. A server that shows the new rows also shows every take before them, even if it is a standby. A later take precedes the
-    /// successor's replay, which therefore includes them. If the read finds anything unexpected, the primary decides.
-    /// </summary>
-    protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt)
-    {
-        if (isDurable && !MayBeCancelled(holder.View.HasStandby))
-        {
-            List<long?> before = [.. batches.Select(RowBefore)];
-            var read = new CheckSeats([.. batches.Select((batch, i) => new RowRange(batch.Stream, before[i] ?? batch.First, batch.Last))]);
-            yield return read;
-            var isUnchanged = holder.Phase == SeatPhase.Held && read.Number == holder.View.Table.Number && !holder.Repair.IsIncomplete;
-            var isStored = batches.Index().All(b => IsStored(read.Ranges[b.Index], b.Item.Rows.Count + (before[b.Index] is null ? 0 : 1)));
-            if (attempt.Fails(read) || (isUnchanged && isStored && !MayBeCancelled(read.HasStandby)))
-                yield break;
-        }
+    protected override CheckSeats NewRead(IReadOnlyList<RowBatch> batches) =>
+        new([.. batches.Select(batch => new RowRange(batch.Stream, RowBefore(batch) ?? batch.First, batch.Last))]);
 
+    /// <summary>
+    /// Rule 3. The read began after the commit, so it shows every take before the rows. A later take precedes the successor's replay, which
+    /// therefore includes them. A standby may show commits in another order than its primary did. So if the read has reached one, or finds
+    /// anything unexpected, the primary decides.
+    /// </summary>
+    protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, CheckSeats? read, Outcome attempt)
+    {
+        var isUnchanged = holder.Phase == SeatPhase.Held && read?.Number == holder.View.Table.Number && !holder.Repair.IsIncomplete;
+        if (isUnchanged && !read!.IsStandby && HasFound(batches, read))
+            yield break;
         List<RowRange> written = [.. batches.Select(RowRange.Of)];
         yield return new Subprocedure(Verify(written, attempt, Commits.Update(batches[^1].Stream, batches[^1].Last)));
         if (!attempt.HasFailed && !written.Zip(batches).All(of => IsStored(of.First, of.Second.Rows.Count)))
@@ -149,14 +139,11 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
 
     protected virtual bool IsStored(RowRange range, int rows) => range.Count >= rows && range.Highest == range.Last;
 
-    /// <summary>Rule 9. The plugin does not report the warning of a cancelled commit, but a direct statement does.</summary>
-    protected virtual bool MayBeCancelled(bool hasStandby) => hasStandby;
-
     /// <summary>Rule 10. A pooler can deliver an insert to the next primary, behind a gap, without any failure.</summary>
     protected virtual long? RowBefore(RowBatch batch) => Rows.LastOf(batch.Stream);
 
     /// <summary>Rule 9. The rows may have come from a standby that lags, or from a commit that was cancelled.</summary>
-    protected virtual IEnumerable<Statement> ConfirmReplay(RowRange range, List<Row> found, Outcome outcome)
+    protected virtual IEnumerable<Statement> ConfirmReplay(RowRange range, IReadOnlyList<Row> found, Outcome outcome)
     {
         yield return new Subprocedure(Verify([range], outcome));
         var highest = Math.Max(range.Trimmed, found.Count == 0 ? 0 : found[^1].Number);
@@ -165,6 +152,18 @@ internal class SeatJournal(SeatHolder holder, CommitTimes commits) : DatabaseJou
     }
 
     protected virtual IEnumerable<Statement> ConfirmSnapshot(Outcome outcome) => Verify([], outcome);
+
+    /// <summary>Whether the read has found each batch, and the row before it.</summary>
+    private bool HasFound(IReadOnlyList<RowBatch> batches, CheckSeats read)
+    {
+        for (var i = 0; i < batches.Count; i++)
+        {
+            if (!IsStored(read.Ranges[i], batches[i].Rows.Count + (read.Ranges[i].First < batches[i].First ? 1 : 0)))
+                return false;
+        }
+
+        return true;
+    }
 
     private IEnumerable<Statement> CommitSnapshot(StoreSnapshot store, IReadOnlyList<Row> pieces, Outcome outcome)
     {

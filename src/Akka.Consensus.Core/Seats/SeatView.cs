@@ -25,9 +25,6 @@ internal class SeatView(SeatSettings settings)
     /// <summary>Whether no statement has failed since the primary's last answer.</summary>
     public bool IsConnected { get; private set; }
 
-    /// <inheritdoc cref="CheckRows.HasStandby"/>
-    public bool HasStandby { get; private set; }
-
     /// <summary>Null unless the primary lacks <see cref="Table"/>.</summary>
     public Setback? Setback { get; private set; }
 
@@ -217,7 +214,6 @@ internal class SeatView(SeatSettings settings)
             (IsConnected, _connectedSince) = (true, Now);
         if (table.Number > Table.Number)
             Replace(table, check.Row!);
-        HasStandby = check.HasStandby;
         foreach (var seat in table.Seats.Where(seat => seat.ChallengedIn != 0 && RemainingWait(seat) is null))
             _challenges[seat.Index] = (seat.ChallengedIn, Now - seat.Waited);
     }

@@ -63,14 +63,14 @@ internal sealed class ReadRow(string stream, long number) : Statement
     public byte[]? Row { get; set; }
 }
 
-/// <summary>Reads the next page of a stream.</summary>
+/// <summary>Reads all rows of a stream from a number on.</summary>
 internal sealed class ReadRows(string stream, long first) : Statement
 {
     public string Stream => stream;
 
     public long First => first;
 
-    /// <summary>In the order of their numbers; none at the end of the stream.</summary>
+    /// <summary>In the order of their numbers.</summary>
     public IReadOnlyList<Row> Rows { get; set; } = [];
 }
 
@@ -87,6 +87,9 @@ internal sealed class RequireIndex : Statement;
 internal sealed class InsertRows(RowBatch batch) : WriteStatement
 {
     public RowBatch Batch => batch;
+
+    /// <summary>A read that travels with the insert, and begins after its commit; null for none. Its failure is the insert's.</summary>
+    public CheckSeats? Check { get; init; }
 }
 
 internal sealed class DeleteRows(string stream, long upTo) : WriteStatement

@@ -20,19 +20,14 @@ internal sealed class PluginStore : IFormerStore
     private readonly JournalSettings _settings;
     private readonly IReadOnlyList<string> _roles;
     private readonly PluginDatabase _database;
-    private readonly Lazy<PluginEvents> _events;
-    private readonly Lazy<PluginSnapshots> _snapshots;
+    private readonly PluginReader _reader;
 
     /// <exception cref="ConsensusConfigurationException">The application has no plugins of Akka.Persistence.Sql.</exception>
     public PluginStore(ExtendedActorSystem system, JournalSettings settings, IReadOnlyList<string> roles)
     {
-        var (plugins, own) = (Persistence.Persistence.Instance.Apply(system), PluginSections.Own);
         var (id, journal, snapshots) = PluginSections.Find(system.Settings.Config, settings);
-        (_settings, _roles, Name, _database) = (settings, roles, id, PluginDatabase.Of(journal, system.Settings.Setup));
-        system.Settings.InjectTopLevelFallback(PluginSections.Copy(journal, own.JournalId, changes: "")
-            .WithFallback(PluginSections.Copy(snapshots, own.SnapshotsId, changes: "")));
-        _events = new(() => new(new PluginThread(IJournalTable.ThreadName, system, plugins.JournalFor(own.JournalId)), Prefix));
-        _snapshots = new(() => new(new PluginThread(ISnapshotTable.ThreadName, system, plugins.SnapshotStoreFor(own.SnapshotsId)), Prefix));
+        (_settings, _roles, Name, _database) = (settings, roles, id, PluginDatabase.Of(journal, isJournal: true, system.Settings.Setup));
+        _reader = new PluginReader(system, journal, snapshots, Prefix);
     }
 
     public string Name { get; }
@@ -56,7 +51,7 @@ internal sealed class PluginStore : IFormerStore
                 : new FormerContent(HasJournal: false, hasGroup);
         }
 
-        if (_events.Value.Read("owner", from: 1, to: 2, max: 2) is [var owner, ..]
+        if (_reader.Read("owner", from: 1, to: 2, max: 2) is [var owner, ..]
             && !BytesOf(owner.Payload).AsSpan().SequenceEqual(File.ReadAllBytes(OwnerPath)))
         {
             throw JournalFailures.OtherDirectory(Name, _settings);
@@ -66,18 +61,18 @@ internal sealed class PluginStore : IFormerStore
     }
 
     public List<(string Role, long Last)> ReadRoles() =>
-        [.. _roles.Select(role => (Role: role, Last: _events.Value.Highest(role))).Where(role => role.Last > 0)];
+        [.. _roles.Select(role => (Role: role, Last: _reader.Highest(role))).Where(role => role.Last > 0)];
 
-    public List<(long Number, byte[] Row)> ReadPage(string role, long from) => _events.Value.Read(role, from, long.MaxValue, PageSize)
+    public List<(long Number, byte[] Row)> ReadPage(string role, long from) => _reader.Read(role, from, long.MaxValue, PageSize)
         .ConvertAll(row => (row.SequenceNr, PieceRange.Join(BytesOf(row.Payload), number =>
-            _events.Value.Read(PieceRange.IdOf(role), number, number, max: 1) is [{ Payload: byte[] piece }] ? piece : null)));
+            _reader.Read(PieceRange.IdOf(role), number, number, max: 1) is [{ Payload: byte[] piece }] ? piece : null)));
 
     public byte[]? ReadSnapshot(string learner)
     {
         try
         {
-            return _snapshots.Value.Latest(learner) is { } latest
-                ? PieceRange.Join(BytesOf(latest.Snapshot), number => _snapshots.Value.Piece(learner, number))
+            return _reader.LatestSnapshot(learner) is { } latest
+                ? PieceRange.Join(BytesOf(latest.Snapshot), number => _reader.SnapshotPiece(learner, number))
                 : null;
         }
         catch (IOException failure) when (JournalFailures.FindDamage(failure, PluginChecks.IsDamage) is not null)
@@ -91,10 +86,6 @@ internal sealed class PluginStore : IFormerStore
 
     public void Dispose()
     {
-        if (_events.IsValueCreated)
-            _events.Value.Thread.Close();
-        if (_snapshots.IsValueCreated)
-            _snapshots.Value.Thread.Close();
     }
 
     /// <summary>Release 0.3 stored each payload as a <see cref="StoredRow"/>. No bytes are reported as damage.</summary>

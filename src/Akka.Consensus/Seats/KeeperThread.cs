@@ -20,11 +20,11 @@ internal sealed class KeeperThread
     private readonly SeatSettings _settings;
     private readonly bool _isBorrowed;
     private readonly Dictionary<Loan, KeeperThread> _borrowed = [];
-    private readonly PluginEvents _events;
+    private readonly SeatRows _events;
     private readonly StallWatch _stalls = new();
 
     // The node closes Snapshots before the release, which may have to write a snapshot again.
-    private readonly PluginSnapshots _rewrites;
+    private readonly SeatRows _rewrites;
     private readonly TaskCompletionSource<Seat> _chosen = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Seat> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,15 +54,15 @@ internal sealed class KeeperThread
 
         // The owner's core decides on the loan, so both use one lock.
         (_gate, _isBorrowed, Journal) = (owner?._gate ?? new Lock(), owner is not null, new SeatJournal(_holder, settings.Commits));
-        (_events, _rewrites, Snapshots) = (plugins.OpenEvents("akka.consensus.seat"), plugins.OpenSnapshots(), plugins.OpenSnapshots());
+        (_events, _rewrites, Snapshots) = (plugins.OpenSeats(), plugins.OpenSnapshots(), plugins.OpenSnapshots());
         _events.Thread.Post(Run);
     }
 
     public SeatPlugins Plugins { get; }
 
-    public PluginSnapshots Snapshots { get; }
+    public SeatRows Snapshots { get; }
 
-    /// <summary>Use it only through a runner of <see cref="RunnerFor(PluginEvents)"/>.</summary>
+    /// <summary>Use it only through a runner of <see cref="RunnerFor(SeatRows)"/>.</summary>
     public SeatJournal Journal { get; }
 
     public JournalHold Hold { get; } = new();
@@ -96,10 +96,10 @@ internal sealed class KeeperThread
             return read(_holder);
     }
 
-    public StatementRunner RunnerFor(PluginEvents events) => RunnerFor(events, Snapshots);
+    public StatementRunner RunnerFor(SeatRows events) => RunnerFor(events, Snapshots);
 
     /// <summary>The runner of the journal's one thread. If that is stuck while the database works, the hold ends.</summary>
-    public StatementRunner WatchedRunnerFor(PluginEvents events) => RunnerFor(events, Snapshots, _stalls);
+    public StatementRunner WatchedRunnerFor(SeatRows events) => RunnerFor(events, Snapshots, _stalls);
 
     /// <summary>Connects the node that runs on the seat. See <see cref="ReadNode"/> and <see cref="NotifyNode"/>.</summary>
     public void Attach(Func<NodeStatus> status, Action? stepped = null)
@@ -145,18 +145,18 @@ internal sealed class KeeperThread
         var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted && !_isBorrowed;
         if (stillHasSeat && !isReleased)
         {
-            Plugins.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to wait "
-                + $"{Opened.Result.Wait.TotalSeconds:0} s for that seat.");
+            SeatPlugins.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to "
+                + $"wait {Opened.Result.Wait.TotalSeconds:0} s for that seat.");
         }
     }
 
-    private StatementRunner RunnerFor(PluginEvents events, PluginSnapshots snapshots, StallWatch? stalls = null) =>
-        new(events, snapshots, Plugins.Format)
+    private StatementRunner RunnerFor(SeatRows events, SeatRows snapshots, StallWatch? stalls = null) =>
+        new(events, snapshots)
         {
             Gate = _gate,
             Changed = Publish,
             Stalls = stalls,
-            ExecuteDirectly = Plugins.ExecuteDirectly,
+            Inspect = Plugins.Inspect,
             Interceptor = Plugins.Interceptor,
         };
 

@@ -7,11 +7,8 @@ using Akka.Persistence;
 namespace Akka.Consensus.Seats;
 
 /// <summary>The rows of a seat's present id. The roles read them from the core's copy, which the primary has confirmed.</summary>
-/// <remarks>
-/// The roles do not use the application's plugin directly. They would write their next batch after a failed one, which leaves a gap. Here
-/// one write is in flight at a time, and <see cref="JournalWriter"/> answers the roles.
-/// </remarks>
-internal sealed class SeatJournalTable(PluginEvents events, KeeperThread keeper, Seat seat) : IJournalTable
+/// <remarks>One write is in flight at a time, because a batch after a failed one would leave a gap.</remarks>
+internal sealed class SeatJournalTable(SeatRows events, KeeperThread keeper, Seat seat) : IJournalTable
 {
     // The pieces of row N have numbers from N times this, or higher ones after a failed write or a row with more pieces. So those
     // below are of earlier rows.
@@ -38,8 +35,26 @@ internal sealed class SeatJournalTable(PluginEvents events, KeeperThread keeper,
     public void Write(IReadOnlyList<IPersistentRepresentation> rows)
     {
         // Akka's writes are atomic only for one persistence id. After a failure all roles of the batch restart and read what is there.
-        WriteRows([.. rows.GroupBy(row => row.PersistenceId)
-            .Select(role => new RowBatch(role.Key, role.First().SequenceNr, [.. role.Select(Pack)]))]);
+        var (batches, bytes) = (new List<RowBatch>(), 0);
+        foreach (var row in rows)
+        {
+            var content = Pack(row);
+            var batch = batches.Find(each => each.Stream == row.PersistenceId);
+
+            // A statement may be no larger than a piece, and has a parameter for each row.
+            if (batches.Count > 0 && (bytes + content.Length > PieceRange.PieceBytes || batch?.Rows.Count == JournalWriter.MaxRowsOfRole))
+            {
+                WriteRows(batches);
+                (batches, bytes, batch) = ([], 0, null);
+            }
+
+            if (batch is null)
+                batches.Add(batch = new RowBatch(row.PersistenceId, row.SequenceNr, new List<byte[]>()));
+            ((List<byte[]>)batch.Rows).Add(content);
+            bytes += content.Length;
+        }
+
+        WriteRows(batches);
     }
 
     public List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max) =>
@@ -101,7 +116,7 @@ internal sealed class SeatJournalTable(PluginEvents events, KeeperThread keeper,
     /// <returns>The payload of the row itself.</returns>
     private byte[] Pack(IPersistentRepresentation row)
     {
-        var (bytes, pieceBytes) = (((StoredRow)row.Payload).Bytes, keeper.Plugins.Format.JournalPieceBytes);
+        var (bytes, pieceBytes) = (((StoredRow)row.Payload).Bytes, events.PieceBytes);
         if (bytes.Length <= pieceBytes)
             return bytes;
         var pieces = PieceRange.IdOf(row.PersistenceId);

@@ -10,10 +10,7 @@ using Akka.Serialization;
 namespace Akka.Consensus.Seats;
 
 /// <summary>A seat's snapshots. Their numbers follow the order of the holders, whatever their clocks say (rule 5).</summary>
-/// <remarks>
-/// After a failed save, Akka deletes the snapshot with that sequence number. So every save has a new number, and a learner relies only on
-/// a snapshot whose save has succeeded.
-/// </remarks>
+/// <remarks>Every save has a new number, and a learner relies only on a snapshot whose save has succeeded.</remarks>
 internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, StatementRunner runner, ExtendedActorSystem system) : ISnapshotTable
 {
     // The pieces of the snapshot that is being loaded or saved.
@@ -24,9 +21,9 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
 
     public StoreThread Thread => Snapshots.Thread;
 
-    private PluginSnapshots Snapshots => keeper.Snapshots;
+    private SeatRows Snapshots => keeper.Snapshots;
 
-    private int PieceBytes => keeper.Plugins.Format.SnapshotPieceBytes;
+    private int PieceBytes => Snapshots.PieceBytes;
 
     private SerializerWithStringManifest Serializer =>
         (SerializerWithStringManifest)system.Serialization.FindSerializerForType(typeof(Snapshot));
@@ -39,9 +36,9 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
         try
         {
             var latest = Snapshots.Latest(stream);
-            if (!Adopt(stream, latest?.Metadata.SequenceNr ?? 0) || latest is null)
+            if (!Adopt(stream, latest?.Number ?? 0) || latest is null)
                 return null;
-            stored = PluginFormat.BytesOf(latest.Snapshot);
+            stored = latest.Value.Content;
             content = PieceRange.Join(stored, number => Piece(stream, number));
         }
         catch (IOException failure) when (JournalFailures.FindDamage(failure, PluginChecks.IsDamage) is { } damage)
@@ -78,7 +75,6 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
         return null;
     }
 
-    // The plugin stores plain bytes, so that a failure to parse them cannot be confused with a failure of the database.
     private Snapshot? Parse(byte[] content, ILoggingAdapter log)
     {
         try
@@ -92,7 +88,7 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
     }
 
     private byte[]? Piece(string stream, long number) =>
-        Snapshots.Piece(stream, number) is { } piece ? Keep(PieceRange.IdOf(stream), number, piece) : null;
+        Snapshots.Read(PieceRange.IdOf(stream), number) is { } piece ? Keep(PieceRange.IdOf(stream), number, piece) : null;
 
     private byte[] Keep(string pieces, long number, byte[] piece)
     {
@@ -106,13 +102,12 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
         try
         {
             return PieceRange.Write(content, PieceBytes, first,
-                (number, piece) => Snapshots.Write(pieces, _number = number, Keep(pieces, number, piece)));
+                (number, piece) => Snapshots.Store(new StoreSnapshot(pieces, _number = number, Keep(pieces, number, piece))));
         }
         catch (IOException)
         {
             // Nothing refers to these pieces, and each attempt would add more to a database that may be full.
-            for (var number = first; number < _number; number++)
-                Snapshots.TryDelete(pieces, number);
+            DeleteBelow(pieces, _number, NoLogger.Instance, first);
             throw;
         }
     }
@@ -126,11 +121,11 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
 
     private long NextNumber() => _number = Math.Max(_number + 1, keeper.Read(_ => keeper.Journal.NextSnapshotNumber()));
 
-    private void DeleteBelow(string stream, long number, ILoggingAdapter log)
+    private void DeleteBelow(string stream, long number, ILoggingAdapter log, long first = 1)
     {
         try
         {
-            Snapshots.DeleteBelow(stream, number);
+            Snapshots.Delete(new DeleteOlderSnapshots(stream, number), first);
         }
         catch (IOException failure)
         {

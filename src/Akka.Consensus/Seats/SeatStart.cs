@@ -118,6 +118,6 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
         if (elapsed > Limit)
             throw new JournalException($"This process has found no seat in {Limit.TotalSeconds:0} s. {problem}");
         if (_reports.TryReport(elapsed, problem, isFailure))
-            plugins.Warn($"This process has no seat yet, and keeps trying for {(Limit - elapsed).TotalSeconds:0} s. {problem}");
+            SeatPlugins.Warn($"This process has no seat yet, and keeps trying for {(Limit - elapsed).TotalSeconds:0} s. {problem}");
     }
 }

@@ -18,7 +18,7 @@ internal sealed class SeatStore : IJournalStore
     public SeatStore(KeeperThread keeper)
     {
         (Keeper, _seat) = (keeper, keeper.Chosen.Result);
-        var events = keeper.Plugins.OpenEvents(IJournalTable.ThreadName);
+        var events = keeper.Plugins.OpenJournal();
         _runner = keeper.RunnerFor(events);
         _table = new SeatJournalTable(events, keeper, _seat);
     }
@@ -51,7 +51,7 @@ internal sealed class SeatStore : IJournalStore
         try
         {
             foreach (var id in StreamsOf(persistenceIds))
-                Keeper.Snapshots.DeleteBelow(_seat.Prefix + id, _seat.SnapshotBase);
+                Keeper.Snapshots.Delete(new DeleteOlderSnapshots(_seat.Prefix + id, _seat.SnapshotBase));
         }
         catch (Exception failure) when (failure is IOException or TimeoutException or ObjectDisposedException)
         {

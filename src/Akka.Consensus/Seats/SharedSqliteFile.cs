@@ -22,12 +22,12 @@ internal static class SharedSqliteFile
     /// <exception cref="ConsensusConfigurationException">The replicas could have a file each.</exception>
     public static void Require(Config config, ActorSystemSetup setup, JournalSettings settings, string environment)
     {
-        var (_, journal, snapshots) = PluginSections.Find(config, settings);
-        foreach (var plugin in (PluginConnector[])[new(journal, setup), new(snapshots, setup)])
+        var (_, journal, snapshots) = PluginSections.OfSeats(config, setup, settings);
+        foreach (var plugin in (PluginConnector[])[journal, snapshots])
         {
             if (PluginDialect.Find(plugin.Provider) is not SqliteDialect)
                 continue;
-            RequireAbsolutePath(plugin.ConnectionString ?? plugin.ConnectionStringOfOptions, environment);
+            RequireAbsolutePath(plugin.ConnectionString ?? plugin.ConnectionStringOfSource, environment);
             foreach (var transport in TransportCheck.Enabled(config))
             {
                 var key = transport + (config.GetString($"{transport}.public-hostname", "") is "" ? ".hostname" : ".public-hostname");

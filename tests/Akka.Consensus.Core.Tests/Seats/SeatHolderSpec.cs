@@ -201,14 +201,14 @@ public sealed class SeatHolderSpec
     }
 
     [Fact]
-    public void A_write_should_take_an_insert_and_one_read()
+    public void A_write_should_take_one_statement()
     {
         TakeSpareSeat();
         List<Statement> sent = [];
 
         Execute(new SeatJournal(_holder, Settings.Commits).Write([new("log", 1, [[1]])], new Outcome()), sent.Add);
 
-        Assert.True(sent is [InsertRows, CheckSeats { Update: null }]);
+        Assert.True(sent is [InsertRows { Check.Update: null }]);
     }
 
     [Theory]
@@ -494,7 +494,7 @@ public sealed class SeatHolderSpec
         {
             before?.Invoke(statement);
             (statement.SentAt, statement.AnsweredAt, _content) = (_now, _now, _content.After(statement)!);
-            _content.Answer(statement);
+            _content.Answer((statement as InsertRows)?.Check ?? statement);
         }
     }
 }

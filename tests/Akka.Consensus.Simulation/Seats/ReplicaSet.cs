@@ -25,7 +25,8 @@ internal sealed class ReplicaSet
             TransactionStreams = SeatProcess.TransactionStreams,
             Commits = new CommitTimes { UpdateTimeout = TimeSpan.FromMicroseconds(SimulatedDatabase.Timeout) },
         };
-        Database = new SimulatedDatabase(world, 2 * plan.Wait, world.Plan.Rates[Fault.LostStandby] > 0 && world.Random.Percent(40));
+        Database = new SimulatedDatabase(world, 2 * plan.Wait, world.Plan.Rates[Fault.LostStandby] > 0 && world.Random.Percent(40),
+            cores);
         (Checker, Histories) = (new SeatsChecker(this, membership), new HistoryChecker(this));
         Database.Servers.Changed += Checker.Changed;
     }

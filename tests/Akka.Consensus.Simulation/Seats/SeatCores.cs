@@ -11,6 +11,7 @@ internal enum SeatFlaw
     ReadsFirst,
     LogLoadedFirst,
     RowsNotConfirmed,
+    ReadsBeforeTheCommit,
     ChallengeIgnored,
     DriftIgnored,
     HoldTimedFromTheAnswer,
@@ -23,7 +24,7 @@ internal enum SeatFlaw
     ReadRenewsTheHold,
     CancelledUpdateTrusted,
     CancelledInsertTrusted,
-    StandbyIgnored,
+    WarningIgnored,
     FoundRowTrusted,
     ReplayNotConfirmed,
     LatestSnapshotNotConfirmed,
@@ -71,6 +72,10 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
 
     public bool TimesFromTheAnswer => flaw == SeatFlaw.HoldTimedFromTheAnswer;
 
+    public bool ReadsBeforeTheCommit => flaw == SeatFlaw.ReadsBeforeTheCommit;
+
+    public bool IgnoresWarnings => flaw == SeatFlaw.WarningIgnored;
+
     public bool Sends(Statement statement) =>
         (flaw, statement) is not (SeatFlaw.TableNotTrimmed, DeleteRows { Stream: SeatTable.Stream })
             and not (SeatFlaw.IndexIgnored, RequireIndex);
@@ -99,7 +104,9 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
     private CommitTimes TimesOf(SeatSettings settings) => flaw switch
     {
         SeatFlaw.CancelledUpdateTrusted => settings.Commits with { UpdateMargin = 100 },
-        SeatFlaw.CancelledInsertTrusted => settings.Commits with { QuickInsert = TimeSpan.FromHours(1) },
+
+        // A slow insert would be confirmed again, and a take seldom falls into a quick one.
+        SeatFlaw.CancelledInsertTrusted or SeatFlaw.ReadsBeforeTheCommit => settings.Commits with { QuickInsert = TimeSpan.FromHours(1) },
         _ => settings.Commits,
     };
 
@@ -248,19 +255,21 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
         protected override IEnumerable<Statement> Prepare(bool isRetry, Outcome attempt) =>
             (_isRetry = isRetry) && flaw == SeatFlaw.FoundRowTrusted ? [] : base.Prepare(isRetry, attempt);
 
-        protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, bool isDurable, Outcome attempt) =>
-            flaw == SeatFlaw.RowsNotConfirmed ? []
-                : base.Confirm(batches, isDurable || (_isRetry && flaw == SeatFlaw.FoundRowTrusted), attempt);
+        protected override IEnumerable<Statement> Confirm(IReadOnlyList<RowBatch> batches, CheckSeats? read, Outcome attempt)
+        {
+            if (_isRetry && flaw == SeatFlaw.FoundRowTrusted)
+                yield return read = NewRead(batches);
+            if (flaw != SeatFlaw.RowsNotConfirmed && !(read is not null && attempt.Fails(read)))
+                yield return new Subprocedure(base.Confirm(batches, read, attempt));
+        }
 
         protected override bool IsLoadedLast(string stream) => base.IsLoadedLast(stream) != (flaw == SeatFlaw.LogLoadedFirst);
-
-        protected override bool MayBeCancelled(bool hasStandby) => flaw != SeatFlaw.StandbyIgnored && hasStandby;
 
         protected override bool IsStored(RowRange range, int rows) => flaw == SeatFlaw.OwnRowsNotCounted || base.IsStored(range, rows);
 
         protected override long? RowBefore(RowBatch batch) => flaw == SeatFlaw.RowBeforeNotChecked ? null : base.RowBefore(batch);
 
-        protected override IEnumerable<Statement> ConfirmReplay(RowRange range, List<Row> found, Outcome outcome) =>
+        protected override IEnumerable<Statement> ConfirmReplay(RowRange range, IReadOnlyList<Row> found, Outcome outcome) =>
             flaw is SeatFlaw.ReplayNotConfirmed or SeatFlaw.ReadsFirst ? [] : base.ConfirmReplay(range, found, outcome);
 
         protected override IEnumerable<Statement> ConfirmSnapshot(Outcome outcome) =>

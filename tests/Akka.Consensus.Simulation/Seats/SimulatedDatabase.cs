@@ -6,8 +6,9 @@ namespace Akka.Consensus.Simulation.Seats;
 /// <summary>The application's database, and the connections to it. It executes each statement atomically, at some moment.</summary>
 /// <param name="world">The world.</param>
 /// <param name="longest">The longest delay of a slow statement. A late one may take several times as long.</param>
-/// <param name="reportsStandby">Whether a check shows that commits wait for a standby. Only then does an operator cancel inserts.</param>
-internal sealed class SimulatedDatabase(World world, long longest, bool reportsStandby)
+/// <param name="isPostgres">Whether a standby says that it is one, and an operator cancels inserts, at which the server warns.</param>
+/// <param name="shell">May have a flaw.</param>
+internal sealed class SimulatedDatabase(World world, long longest, bool isPostgres, SeatCores shell)
 {
     /// <summary>The timeout of the drivers.</summary>
     public const long Timeout = 2 * Schedule.Second;
@@ -76,10 +77,33 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
     }
 
     /// <summary>Fills in the result of a statement, and then calls an action.</summary>
+    /// <remarks>Anything may happen between an insert and its check, and a proxy may send them to two servers.</remarks>
     public void Send(string process, Statement statement, Action answered)
     {
-        var restores = _restores;
-        (statement as CheckRows)?.HasStandby = reportsStandby;
+        if (statement is not InsertRows { Check: { } check })
+        {
+            SendOne(process, statement, answered);
+        }
+        else if (shell.ReadsBeforeTheCommit)
+        {
+            Servers.Visible.After(statement)?.Answer(check);
+            SendOne(process, statement, answered);
+        }
+        else
+        {
+            SendOne(process, statement, () => (statement.Failure is null ? SendCheck : answered)());
+        }
+
+        void SendCheck() => SendOne(process, check, () =>
+        {
+            statement.Failure = check.Failure;
+            answered();
+        });
+    }
+
+    private void SendOne(string process, Statement statement, Action answered)
+    {
+        var (restores, isEarly) = (_restores, false);
         Transmit(process, Arrive);
 
         void Arrive()
@@ -134,6 +158,7 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
         void Complete()
         {
             statement.Failure = Execute(process, statement) ? FindMissingIndex() : Duplicate;
+            WarnIfCancelled(Servers.LacksStandby);
 
             // A late insert is most dangerous just after a journal has been read.
             if (statement is CheckSeats { Ranges: [.., { Last: long.MaxValue }] } && Random.Percent(10))
@@ -159,16 +184,25 @@ internal sealed class SimulatedDatabase(World world, long longest, bool reportsS
             server.Content.Answer(statement);
             var (commits, after) = (server.Content.Commits(statement), server.Content.After(statement));
             (statement.Failure, server.Content) = (after is null ? Duplicate : FindMissingIndex(), after ?? server.Content);
+            (statement as CheckRows)?.IsStandby = isPostgres && !server.IsFormerPrimary;
             world.Schedule.After(commits ? CancelledAfter() : 0, () => Transmit(process, answered));
+            WarnIfCancelled(commits);
+        }
+
+        // A timeout comes without a warning here, as on the other databases.
+        void WarnIfCancelled(bool isCancelled)
+        {
+            if (isCancelled && isEarly && !shell.IgnoresWarnings)
+                statement.Failure ??= "The commit was cancelled.";
         }
 
         // A standby repeats the stages of a restore.
         string? FindMissingIndex() => statement is RequireIndex && LacksIndex ? "The index is missing." : null;
 
-        // The application's timeout for the plugin's statements is at least a second.
-        long CancelledAfter() => statement is CheckRows { Update: { } update }
-            ? (long)update.Timeout.TotalMicroseconds
-            : Random.Between(reportsStandby && Random.Percent(50) ? 1 : Schedule.Second, reportsStandby ? Schedule.Second : Timeout);
+        // A timeout is at least a second.
+        long CancelledAfter() => statement is CheckRows { Update: { } update } ? (long)update.Timeout.TotalMicroseconds
+            : (isEarly = isPostgres && Random.Percent(50)) ? Random.Between(1, Schedule.Second)
+            : Random.Between(Schedule.Second, isPostgres ? Schedule.Second : Timeout);
 
         void Fail(long after)
         {

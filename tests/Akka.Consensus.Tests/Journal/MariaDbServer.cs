@@ -21,10 +21,10 @@ public sealed class MariaDbServer : MySqlFamilyServer
 
     protected override string[] Options => ["--skip-grant-tables", "--log-bin=changes", "--sync-binlog=1"];
 
-    /// <returns>The connection string of a new database with the tables of Akka.Persistence.Sql.</returns>
-    public override string CreateDatabase()
+    /// <returns>The connection string of a new database with the tables of Akka.Persistence.Sql, for a process without a seat.</returns>
+    public string CreateDatabaseWithTables()
     {
-        var connection = base.CreateDatabase();
+        var connection = CreateDatabase();
         Execute(connection, Tables);
         return connection;
     }

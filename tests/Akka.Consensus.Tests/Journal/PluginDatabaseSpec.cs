@@ -5,7 +5,6 @@ using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Persistence.Sql.Config;
 using LinqToDB;
-using Npgsql;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
@@ -26,12 +25,12 @@ public abstract class PluginDatabaseSpec
     public void A_table_without_the_unique_index_should_be_refused_with_a_statement_that_creates_it()
     {
         var database = Database();
-        Assert.Contains("does not exist", Assert.Throws<IOException>(database.RequireUniqueIndex).Message, StringComparison.Ordinal);
+        Assert.Contains("does not exist", Assert.Throws<IOException>(database.RequireTable).Message, StringComparison.Ordinal);
         Execute($"{Table}; CREATE UNIQUE INDEX wide ON events (who, nr, place); CREATE INDEX plain ON events (who, nr)");
 
-        Execute(Refusal(database.RequireUniqueIndex).Split("Create it: ")[1]);
+        Execute(Refusal(database.RequireTable).Split("Create it: ")[1]);
 
-        database.RequireUniqueIndex();
+        database.RequireTable();
         database.RequireDurable();
         Assert.Null(database.FindLossRisk());
     }
@@ -60,20 +59,10 @@ public abstract class PluginDatabaseSpec
 
         foreach (var setup in new[] { ActorSystemSetup.Create(new DataOptionsSetup(options)), ActorSystemSetup.Create(other, several) })
         {
-            var database = PluginDatabase.Of($"plugin-id = mine, {Mapping}", setup);
+            var database = PluginDatabase.Of($"plugin-id = mine, {Mapping}", isJournal: true, setup);
             database.RequireDurable();
             Assert.True(database.HasRows("akka-consensus/a/"));
-            Assert.Null(database.VoterConnectionString(isJournal: true));
         }
-    }
-
-    [Fact]
-    public void The_voter_should_get_a_connection_string_of_its_own()
-    {
-        var own = Database().VoterConnectionString(isJournal: true);
-
-        Assert.NotEqual(Connection, own);
-        Database(own).RequireDurable();
     }
 
     [Fact]
@@ -82,8 +71,8 @@ public abstract class PluginDatabaseSpec
         var database = Database(Unreachable);
         Action[] calls =
         [
-            database.RequireDurable, database.RequireUniqueIndex, () => database.HasRows("akka-consensus/"),
-            () => database.VoterConnectionString(isJournal: true), () => database.FindLossRisk(), () => database.FindOutageRisk(),
+            database.RequireDurable, database.RequireTable, () => database.HasRows("akka-consensus/"),
+            database.EnsureTable, () => database.FindLossRisk(),
         ];
 
         Assert.All(calls, call => Assert.DoesNotContain("secret", Assert.Throws<IOException>(call).ToString(), StringComparison.Ordinal));
@@ -111,7 +100,14 @@ public abstract class PluginDatabaseSpec
         bool assumeDurable = false) =>
         PluginDatabase.Of(ConfigurationFactory.ParseString(
             $"provider-name = \"{provider ?? Provider}\", connection-string = {Quoted(connection ?? Connection)}, {settings}"),
-            ActorSystemSetup.Empty, assumeDurable);
+            isJournal: true, ActorSystemSetup.Empty, assumeDurable);
+
+    /// <summary>Runs a query on a connection that a voter has opened for itself.</summary>
+    private protected T OnOwnConnection<T>(string connection, Func<System.Data.Common.DbConnection, T> query)
+    {
+        using var link = new DatabaseLink(Database(connection).Connector, smallestPool: 0);
+        return link.Use(query);
+    }
 }
 
 public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
@@ -123,12 +119,6 @@ public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
     protected override string Connection => $"Data Source={Path.Combine(_folder, "application.db")};Pooling=false";
 
     protected override string Unreachable => $"Data Source={Path.Combine(_folder, "absent", "application.db")}";
-
-    [Fact]
-    public void An_old_plugin_should_be_refused_by_name() => Assert.StartsWith(
-        "Akka.Persistence.Sql 1.5.70 is not supported. Reference the package Akka.Persistence.Sql, 1.5.73 or later",
-        Assert.Throws<ConsensusConfigurationException>(() => PluginConnector.RequireVersion(new Version(1, 5, 70, 0))).Message,
-        StringComparison.Ordinal);
 
     [Fact]
     public async Task Ten_starts_should_switch_one_file_to_WAL_together()
@@ -150,7 +140,7 @@ public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
         Execute("CREATE TABLE event_journal (ordering INTEGER PRIMARY KEY, persistence_id, sequence_nr, "
             + "UNIQUE (sequence_nr, persistence_id))");
 
-        Database(settings: "table-mapping = sqlite").RequireUniqueIndex();
+        Database(settings: "table-mapping = sqlite").RequireTable();
     }
 
     [Theory]
@@ -198,24 +188,19 @@ public sealed class PostgresPluginDatabaseSpec(PostgresServer server) : PluginDa
             CREATE UNIQUE INDEX ON "Shop".events (who, nr) WHERE nr > 5
             """);
 
-        Execute(Refusal(database.RequireUniqueIndex).Split("Change that: ")[1]);
-        Execute(Refusal(database.RequireUniqueIndex).Split("Create it: ")[1]);
+        Execute(Refusal(database.RequireTable).Split("Change that: ")[1]);
+        Execute(Refusal(database.RequireTable).Split("Create it: ")[1]);
 
-        database.RequireUniqueIndex();
+        database.RequireTable();
     }
 
     [Fact]
-    public void The_voter_should_limit_open_transactions_and_keep_the_options_and_hosts_of_the_application()
+    public void The_voter_should_keep_the_options_and_hosts_of_the_application()
     {
         var given = $"{Connection};Host=127.0.0.1:{FreePorts.Take(1)},127.0.0.1;MinPoolSize=5;Options='-c statement_timeout=70s';";
 
-        using var connection = new NpgsqlConnection(Database(given).VoterConnectionString(isJournal: true));
-
-        connection.Open();
-        using var show = new NpgsqlCommand("SELECT concat_ws(' ', current_setting('idle_in_transaction_session_timeout'), "
-            + "current_setting('statement_timeout'), current_setting('application_name'))", connection);
-        Assert.Equal("10s 70s akka-consensus", show.ExecuteScalar());
-        Assert.Equal(1, new NpgsqlConnectionStringBuilder(connection.ConnectionString).MinPoolSize);
+        Assert.Equal("70s akka-consensus", OnOwnConnection(given,
+            own => own.Query("SELECT concat_ws(' ', current_setting('statement_timeout'), current_setting('application_name'))")));
     }
 
     [Fact]
@@ -226,9 +211,8 @@ public sealed class PostgresPluginDatabaseSpec(PostgresServer server) : PluginDa
         local.Create("shared_buffers = 16MB", $"unix_socket_directories = '{folder.Replace(@"\", @"\\", StringComparison.Ordinal)}'");
         try
         {
-            var own = Database($"Host={folder};Username=postgres").VoterConnectionString(isJournal: true);
+            var own = OnOwnConnection($"Host={folder};Username=postgres", connection => connection.ConnectionString);
 
-            Database($"{own};Pooling=false").RequireDurable();
             Assert.DoesNotContain("Keepalive", own, StringComparison.Ordinal);
         }
         finally
@@ -236,15 +220,6 @@ public sealed class PostgresPluginDatabaseSpec(PostgresServer server) : PluginDa
             local.Kill();
             Directory.Delete(folder, recursive: true);
         }
-    }
-
-    [Fact]
-    public void The_voter_should_do_without_options_that_the_server_refuses()
-    {
-        // After these two dashes, the server takes each further option for a stray argument.
-        var given = $"{Connection};Options=--";
-
-        Assert.DoesNotContain("idle_in_transaction", Database(given).VoterConnectionString(isJournal: true), StringComparison.Ordinal);
     }
 
     protected override void Execute(string sql) => server.Execute(_database, sql);
@@ -310,20 +285,9 @@ public sealed class MariaDbDatabaseSpec(MariaDbServer server) : PluginDatabaseSp
     {
         Execute("CREATE TABLE events (who VARCHAR(200), nr BIGINT, UNIQUE (who, nr)) ENGINE = MyISAM");
 
-        Execute(Refusal(Database().RequireUniqueIndex).Split("Change it: ")[1]);
+        Execute(Refusal(Database().RequireTable).Split("Change it: ")[1]);
 
-        Database().RequireUniqueIndex();
-    }
-
-    [Fact]
-    public void A_server_that_never_ends_a_transaction_should_be_a_risk()
-    {
-        var database = Database($"{Connection};Pooling=false");
-        Assert.Contains("idle_write_transaction_timeout", database.FindOutageRisk(), StringComparison.Ordinal);
-
-        Execute("SET GLOBAL idle_write_transaction_timeout = 30");
-
-        Assert.Null(database.FindOutageRisk());
+        Database().RequireTable();
     }
 
     protected override void Execute(string sql) => MariaDbServer.Execute(Connection, sql);

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Tests.Journal;
 /// <summary>Needs no SQL Server. Microsoft's parser checks the syntax of the statements for it, but not their names or types.</summary>
 public sealed class SqlServerDialectSpec
 {
-    private static readonly SqlServerDialect Dialect = new();
+    private static readonly SqlServerDialect Dialect = new("SqlServer");
 
     [Theory]
     [InlineData(null, "journal")]
@@ -23,8 +23,17 @@ public sealed class SqlServerDialectSpec
     {
         var table = new JournalNames(schema, name, "PersistenceID", "SequenceNr", "Payload");
         var (range, update) = (RowRange.After("log", 7), new CommitTimes().Update("log", 7));
-        var journal = new CheckStatement(Dialect, table with { Deleted = "IsDeleted" }, "prefix");
-        var snapshots = new CheckStatement(Dialect, table, "prefix");
+        var events = table with { Deleted = "IsDeleted", Writer = "Writer", Tags = "Tags", TagTable = table with { Table = "tags" } };
+        var (journal, snapshots) = (new TableSql(Dialect, events, "prefix"), new TableSql(Dialect, table, "prefix"));
+        var definitions = new TableDefinitions(Dialect);
+        Sql[] ofSeats =
+        [
+            journal.Check(new CheckSeats([range, range])), journal.Check(new CheckSeats([]) { Update = update }),
+            journal.Check(new CheckSeats([range]) { Update = update }), snapshots.Check(new CheckSnapshots([range]) { Update = update }),
+            journal.Insert(SeatStatements.Insert("log", first: 1, count: 3)), journal.Insert(SeatStatements.Vote("log", 1)),
+            journal.Highest("log", 7), journal.Read("log", 1, 7), journal.Trim("log", 7), snapshots.Latest("log"),
+            snapshots.Read("log", 7, 7), snapshots.Replace("log", 7, [1]), snapshots.Delete("log", 1, 7),
+        ];
         string[] statements =
         [
             SqlServerDialect.ReadUpdateability,
@@ -38,10 +47,9 @@ public sealed class SqlServerDialectSpec
             Dialect.ListIds(table),
             Dialect.HasEventOf(table with { Serializer = "SerializerId" }, 2711),
             Dialect.CreateUniqueIndex(table),
-            journal.TextOf(new CheckSeats([range, range])),
-            journal.TextOf(new CheckSeats([]) { Update = update }),
-            journal.TextOf(new CheckSeats([range]) { Update = update }),
-            snapshots.TextOf(new CheckSnapshots([range]) { Update = update }),
+            .. ofSeats.Select(sql => sql.Text),
+            .. definitions.Of(events).Concat(definitions.Of(table)).Select(definition => definition.Sql),
+            Dialect.Rollback,
             Dialect.ReadPayloadLimit(table),
             Dialect.WidenPayload(table, "NOT NULL"),
         ];
@@ -73,8 +81,8 @@ public sealed class SqlServerDialectSpec
     }
 
     [Fact]
-    public void No_pool_should_pause_after_a_failed_login() => Assert.All([Dialect.VoterPool, Dialect.CheckSuffix],
-        options => Assert.Contains("PoolBlockingPeriod=NeverBlock", options.Split(';')));
+    public void No_pool_should_pause_after_a_failed_login() =>
+        Assert.Contains("PoolBlockingPeriod=NeverBlock", Dialect.Adapt("Server=db").Split(';'));
 
     [Theory]
     [InlineData("SqlServer", "SqlServer", 1)]

@@ -118,7 +118,7 @@ public sealed class PostgresPluginImportSpec(PostgresServer server) : PluginImpo
 [Trait("Tier", "long")]
 public sealed class MariaDbPluginImportSpec(MariaDbServer server) : PluginImportSpec, IClassFixture<MariaDbServer>
 {
-    private readonly string _connection = $"{server.CreateDatabase()};Pooling=false";
+    private readonly string _connection = $"{server.CreateDatabaseWithTables()};Pooling=false";
 
     protected override Config Application => ConfigurationFactory
         .ParseString("akka.persistence { journal.sql.auto-initialize = off, snapshot-store.sql.auto-initialize = off }")

@@ -18,7 +18,7 @@ public sealed class FormerIdSpec : SeatBed
         var former = await AddRemovedSeatAsync(voter);
         var later = (former with { TakenIn = former.TakenIn + 1000 }).SnapshotNumber(1);
         foreach (var number in (long[])[former.SnapshotNumber(1), later])
-            voter.Keeper.Snapshots.Write(former.Prefix + Stream, number, new byte[1]);
+            voter.Keeper.Snapshots.Store(new(former.Prefix + Stream, number, new byte[1]));
 
         await (await StartAsync()).Consensus.JournalOpened.WaitAsync(Patience);
 

@@ -53,8 +53,7 @@ public abstract class MySqlFamilyReplicaSpec(MySqlFamilyServer primary, MySqlFam
     }
 
     private Task<Replica> StartAsync(string connection) =>
-        Replica.StartAsync(akka => akka.WithSqlPersistence(connection, "MySqlConnector", autoInitialize: primary is MySqlServer),
-            Folder, settings: "");
+        Replica.StartAsync(akka => akka.WithSqlPersistence(connection, "MySqlConnector"), Folder, settings: "");
 }
 
 [Trait("Tier", "long")]

@@ -62,12 +62,11 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
         await ShortenAsync("message TINYBLOB NOT NULL", "snapshot BLOB");
         var replica = await StartAsync();
         await replica.TokenAsync();
-        var events = replica.Keeper.Plugins.OpenEvents("writer");
+        var events = replica.Keeper.Plugins.OpenJournal();
         var insert = new Core.Seats.InsertRows(new Core.Seats.RowBatch("whole", 1, [new byte[256]]));
 
         replica.Keeper.RunnerFor(events).Run([insert]);
 
-        events.Thread.Close();
         Assert.Contains("holds only 255 bytes", insert.Failure, StringComparison.Ordinal);
         Assert.Equal(0L, Execute("SELECT count(*) FROM journal WHERE persistence_id LIKE '%/whole'"));
     }
@@ -123,28 +122,12 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
     {
         await (await StartAsync()).DisposeAsync();
         Execute($"TRUNCATE journal; TRUNCATE snapshot; ALTER TABLE journal MODIFY {message}; ALTER TABLE snapshot MODIFY {snapshot}");
-
-        // A pooled connection would keep its mode.
         Execute("SET GLOBAL sql_mode = ''");
-        await MySqlConnector.MySqlConnection.ClearAllPoolsAsync();
     }
 }
 
 [Trait("Tier", "long")]
-public sealed class MariaDbSeatSpec(MariaDbServer server) : MySqlFamilySeatSpec(server), IClassFixture<MariaDbServer>
-{
-    protected override bool CreatesTables => false;
-}
+public sealed class MariaDbSeatSpec(MariaDbServer server) : MySqlFamilySeatSpec(server), IClassFixture<MariaDbServer>;
 
 [Trait("Tier", "long")]
-public sealed class MySqlSeatSpec(MySqlServer server) : MySqlFamilySeatSpec(server), IClassFixture<MySqlServer>
-{
-    [Fact]
-    public async Task A_connection_string_with_which_the_plugin_cannot_create_its_tables_should_end_the_start()
-    {
-        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(
-            () => StartAsync(persistence: akka => akka.WithSqlPersistence($"{Connection};Allow User Variables=false", Provider)));
-
-        Assert.Contains("Allow User Variables=true", refusal.Message, StringComparison.Ordinal);
-    }
-}
+public sealed class MySqlSeatSpec(MySqlServer server) : MySqlFamilySeatSpec(server), IClassFixture<MySqlServer>;

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Configuration;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats.Database;
@@ -19,6 +20,83 @@ public sealed class PostgresStatementSpec(PostgresServer server) : StatementSpec
 
     protected override string Connection => server.ConnectionTo(_database);
 
+    protected override string OtherMapping => "postgresql";
+
+    protected override string DescribeTables => """
+        SELECT string_agg(line, chr(10) ORDER BY line) FROM (
+          SELECT concat_ws(' ', table_name, column_name, data_type, character_maximum_length, is_nullable, column_default) AS line
+          FROM information_schema.columns WHERE table_schema = 'public'
+          UNION ALL SELECT regexp_replace(indexdef, '"PK_\w+"|\w+_pkey', 'key') FROM pg_indexes WHERE schemaname = 'public') lines
+        """;
+
+    [Fact]
+    public async Task A_vote_should_take_one_round_trip() => Assert.Equal(1, await RoundTripsOfAVoteAsync(server.Port));
+
+    [Fact]
+    public void The_read_of_a_vote_should_see_a_take_that_arrives_during_its_commit()
+    {
+        using var seat = new SeatStatements(Application);
+        seat.Run(Insert(Core.Seats.SeatTable.Stream, first: 1));
+        Execute("""
+            CREATE FUNCTION take() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+              UPDATE journal SET sequence_number = 2 WHERE persistence_id LIKE '%#seats'; RETURN NULL; END $$;
+            CREATE CONSTRAINT TRIGGER take AFTER INSERT ON journal INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION take()
+            """);
+
+        Assert.Equal(2, seat.Run(Vote("a", 1)).Check!.Number);
+    }
+
+    [Fact]
+    public void The_loser_of_a_race_for_a_row_should_keep_its_connection()
+    {
+        using var seat = new SeatStatements(Application);
+        seat.Run(Insert("a", first: 1));
+        var connections = Connections();
+
+        Assert.NotNull(seat.Try(Insert("a", first: 1)).Failure);
+
+        seat.Run(Insert("a", first: 2));
+        Assert.Equal(connections, Connections());
+
+        object? Connections() => Execute("SELECT string_agg(pid::text, ' ' ORDER BY pid) FROM pg_stat_activity "
+            + $"WHERE datname = '{_database}' AND application_name = 'akka-consensus'");
+    }
+
+    [Fact]
+    public void A_write_should_not_leave_after_its_deadline_although_it_was_due_before()
+    {
+        using var seat = new SeatStatements(Application);
+        var insert = Insert("a", first: 1);
+        insert.Deadline = JournalHold.Now;
+
+        Assert.Throws<IOException>(() => seat.Events.Insert(insert));
+
+        Assert.Equal(0L, Execute("SELECT count(*) FROM journal"));
+    }
+
+    [Fact]
+    public void No_statement_should_begin_a_trace_or_have_a_recorded_parent()
+    {
+        var parents = new System.Collections.Concurrent.ConcurrentQueue<ActivityContext>();
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name is "Npgsql",
+            Sample = (ref options) => ActivitySamplingResult.AllData,
+            ActivityStopped = activity =>
+            {
+                if (activity.Tags.Any(tag => tag.Value == _database))
+                    parents.Enqueue(activity.Parent?.Context ?? default);
+            },
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        using var seat = new SeatStatements(Application);
+        seat.Run(Vote("a", 1));
+
+        Assert.Equal([(true, ActivityTraceFlags.None)],
+            parents.Select(parent => (parent != default, parent.TraceFlags & ActivityTraceFlags.Recorded)).Distinct());
+    }
+
     [Fact]
     public void An_index_whose_creation_has_failed_should_not_count_as_the_unique_one()
     {
@@ -29,7 +107,7 @@ public sealed class PostgresStatementSpec(PostgresServer server) : StatementSpec
 
         Assert.Throws<PostgresException>(() => Execute("CREATE UNIQUE INDEX CONCURRENTLY ON journal (persistence_id, sequence_number)"));
 
-        Assert.Throws<JournalException>(seat.Plugins.Database.RequireUniqueIndex);
+        Assert.Throws<JournalException>(seat.Plugins.Database.RequireTable);
     }
 
     [Fact]

@@ -49,12 +49,8 @@ public abstract class SeatBed : TestBed
         return table;
     }
 
-    private protected static void Insert(Replica replica, string stream, long number, byte[] row)
-    {
-        var events = replica.Keeper.Plugins.OpenEvents("other-process");
-        events.Write(stream, (number, row));
-        events.Thread.Close();
-    }
+    private protected static void Insert(Replica replica, string stream, long number, byte[] row) =>
+        replica.Keeper.Plugins.OpenSeats().Insert(new(new(stream, number, [row])));
 
     /// <summary>Waits until a holder has repaired something, without waiting for its next regular count of all rows.</summary>
     private protected static Task UntilRepairedAsync(Replica replica, Func<bool> hasRows) => UntilAsync(() =>

@@ -163,11 +163,11 @@ public sealed class SeatShellSpec : TestBed
         await renewed.Consensus.JournalOpened;
 
         // The former holder's statement arrives after the new one has deleted what it found.
-        voter.Keeper.Snapshots.Write($"{former.Prefix}role", former.SnapshotNumber(1), content);
+        voter.Keeper.Snapshots.Store(new($"{former.Prefix}role", former.SnapshotNumber(1), content));
         var table = JournalExtension.Get(renewed.System).Snapshots;
         Assert.Equal(former.Prefix, (await renewed.Keeper.Opened).Prefix);
         Assert.Null(table.Load("role", NoLogger.Instance));
-        voter.Keeper.Snapshots.Write($"{former.Prefix}role", (await renewed.Keeper.Opened).SnapshotNumber(1), content);
+        voter.Keeper.Snapshots.Store(new($"{former.Prefix}role", (await renewed.Keeper.Opened).SnapshotNumber(1), content));
         Assert.NotNull(table.Load("role", NoLogger.Instance));
     }
 
@@ -303,12 +303,8 @@ public sealed class SeatShellSpec : TestBed
         return table;
     }
 
-    private static void Insert(Replica replica, string stream, long number, byte[] row)
-    {
-        var events = replica.Keeper.Plugins.OpenEvents("other-process");
-        events.Write(stream, (number, row));
-        events.Thread.Close();
-    }
+    private static void Insert(Replica replica, string stream, long number, byte[] row) =>
+        replica.Keeper.Plugins.OpenSeats().Insert(new(new(stream, number, [row])));
 
     private static void AssertSmall(ConcurrentQueue<long> steps)
     {
@@ -322,12 +318,9 @@ public sealed class SeatShellSpec : TestBed
     {
         var voter = await StartAsync();
         var former = await AddRemovedSeatAsync(voter, generation: 1);
-        var events = voter.Keeper.Plugins.OpenEvents("former-holder");
         Write("default-acceptor", count: 300, i => i);
         Write("default-acceptor", count: 700, i => former.RowBase + 5000 + i);
         Write("default-acceptor/pieces", count: 300, i => former.RowBase + (i * 1024));
-        events.Thread.Close();
-        SqliteStatement.Execute(Connection, $"UPDATE journal SET identifier = 987654 WHERE persistence_id LIKE '%{former.Prefix}%'");
 
         var steps = new ConcurrentQueue<long>();
         _faults.Observer = statement =>
@@ -337,8 +330,10 @@ public sealed class SeatShellSpec : TestBed
         };
         return (former, steps);
 
-        void Write(string stream, int count, Func<long, long> number) =>
-            events.Write(former.Prefix + stream, Enumerable.Range(1, count).Select(i => (number(i), (object)new byte[1])));
+        void Write(string stream, int count, Func<long, long> number) => SqliteStatement.Execute(Connection,
+            "INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, identifier) VALUES " + string.Join(", ",
+                Enumerable.Range(1, count)
+                    .Select(i => $"(0, 0, 'akka-consensus/default/{former.Prefix}{stream}', {number(i)}, x'00', 987654)")));
     }
 
     private long CountRows(string stream, long upTo) => (long)SqliteStatement.Execute(Connection,

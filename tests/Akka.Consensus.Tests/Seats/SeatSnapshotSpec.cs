@@ -79,11 +79,11 @@ public sealed class SeatSnapshotSpec : SeatBed
     {
         var replica = await StartVoterAsync();
         await SaveAsync(replica, mebibytes: 1);
-        Execute("ALTER TABLE snapshot RENAME COLUMN manifest TO hidden");
+        Execute("ALTER TABLE snapshot RENAME COLUMN snapshot TO hidden");
 
         var failure = await Assert.ThrowsAsync<IOException>(() => LoadAsync(replica));
 
-        Execute("ALTER TABLE snapshot RENAME COLUMN hidden TO manifest");
+        Execute("ALTER TABLE snapshot RENAME COLUMN hidden TO snapshot");
         Assert.Contains("no such column", failure.Message, StringComparison.Ordinal);
         Assert.Equal(1, await LoadAsync(replica));
     }
@@ -97,7 +97,7 @@ public sealed class SeatSnapshotSpec : SeatBed
         var load = LoadAsync(replica);
         var read = (await delayed).Update!;
 
-        replica.Keeper.Snapshots.Write(read.Stream, read.Number + 100, new byte[1]);
+        replica.Keeper.Snapshots.Store(new(read.Stream, read.Number + 100, new byte[1]));
         written.SetResult();
 
         Assert.Contains("A standby may lag", (await Assert.ThrowsAsync<IOException>(() => load)).Message, StringComparison.Ordinal);
@@ -159,8 +159,8 @@ public sealed class SeatSnapshotSpec : SeatBed
         var save = SaveAsync(replica, mebibytes: 1);
         var stream = (await delayed).Stream;
 
-        replica.Keeper.Snapshots.Write($"{stream}/pieces", successor.SnapshotNumber(1), new byte[1]);
-        replica.Keeper.Snapshots.Write(stream, successor.SnapshotNumber(2), new byte[1]);
+        replica.Keeper.Snapshots.Store(new($"{stream}/pieces", successor.SnapshotNumber(1), new byte[1]));
+        replica.Keeper.Snapshots.Store(new(stream, successor.SnapshotNumber(2), new byte[1]));
         written.SetResult();
 
         await save;

@@ -29,26 +29,18 @@ public abstract class SeatSpec : TestBed
 
     protected abstract string Connection { get; }
 
-    protected virtual bool CreatesTables => true;
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_first_start_should_notice_whether_the_database_was_empty(bool isEmpty)
+    public void A_first_start_should_notice_whether_the_database_was_empty(bool isEmpty)
     {
         if (!isEmpty)
             Execute("CREATE TABLE dishes (id INTEGER)");
         using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For(Provider, Connection));
 
-        // A start repeats the call too. The plugin's first statement in a process takes long, because the runtime compiles much code.
-        await UntilAsync(() => Record.Exception(plugins.Prepare) switch
-        {
-            null => true,
-            TimeoutException => false,
-            var failure => throw failure,
-        });
+        plugins.Prepare();
 
-        Assert.Equal(isEmpty && CreatesTables, plugins.FoundEmptyDatabase);
+        Assert.Equal(isEmpty, plugins.FoundEmptyDatabase);
     }
 
     [Fact]
@@ -95,9 +87,7 @@ public abstract class SeatSpec : TestBed
         await replica.TokenAsync();
         var table = replica.Keeper.Read(holder => holder.View.Table);
         var taken = table.With(table.Seats[0].TakenBy(process: 2, TimeSpan.FromHours(1), table.Next + 10));
-        var events = replica.Keeper.Plugins.OpenEvents("successor");
-        events.Write(SeatTable.Stream, (table.Next + 10, taken.ToRow()));
-        events.Thread.Close();
+        replica.Keeper.Plugins.OpenSeats().Insert(new(new(SeatTable.Stream, table.Next + 10, [taken.ToRow()])));
         var journal = JournalExtension.Get(replica.System);
 
         Assert.Throws<IOException>(() => journal.Journal.Write([new Persistence.Persistent(new StoredRow([1]), 1, "role")]));
@@ -240,7 +230,7 @@ public abstract class SeatSpec : TestBed
         string? folder = null)
     {
         var replica = await Replica.StartAsync(
-            persistence ?? (akka => akka.WithSqlPersistence(Connection, Provider, autoInitialize: CreatesTables)),
+            persistence ?? (akka => akka.WithSqlPersistence(Connection, Provider)),
             folder ?? Path.Combine(Folder, Guid.NewGuid().ToString("N")), settings);
         lock (_replicas)
             _replicas.Add(replica);
@@ -322,7 +312,7 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
         await using var transaction = await other.BeginTransactionAsync();
         other.Query("UPDATE journal SET created = created + 1 WHERE persistence_id LIKE '%#seats' AND sequence_number = 1");
 
-        var update = Task.Run(() => replica.Keeper.Plugins.ExecuteDirectly(check));
+        var update = Task.Run(() => replica.Keeper.Plugins.OpenSeats().Check(check));
         await UntilAsync(() =>
             Execute($"SELECT count(*) FROM pg_stat_activity WHERE datname = '{_database}' AND wait_event_type = 'Lock'") is 1L);
         await transaction.CommitAsync();
@@ -339,6 +329,21 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
             await first.DecideAsync("first");
 
         Assert.Equal("first", await (await StartAsync(persistence: akka => akka.WithSqlPersistence(options))).DecideAsync("second"));
+    }
+
+    [Fact]
+    public async Task Seats_should_log_in_with_the_tokens_of_a_data_source_and_need_no_plugin()
+    {
+        var tokens = 0;
+        await using var source = new Npgsql.NpgsqlDataSourceBuilder(Connection).UsePhysicalConnectionInitializer(
+            _ => throw new NotSupportedException("A token needs an asynchronous call."),
+            _ => Task.FromResult(Interlocked.Increment(ref tokens))).Build();
+        await using (var first = await StartAsync(persistence: akka => akka.AddSetup(new SeatDataSourceSetup(source))))
+            await first.DecideAsync("first");
+
+        Assert.InRange(tokens, 1, 3);
+        Assert.Equal(DBNull.Value, Execute("SELECT to_regclass('tags')::text") ?? DBNull.Value);
+        Assert.Equal("first", await (await StartAsync()).DecideAsync("second"));
     }
 
     [Fact]

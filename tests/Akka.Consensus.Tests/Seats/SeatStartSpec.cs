@@ -36,7 +36,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     [InlineData("journal.sql.default.schema-name = sales", "journal plugin cannot be created (3F000: schema \"sales\" does not exist")]
     [InlineData("snapshot-store.sql.default.schema-name = sales", "snapshot plugin cannot be created (3F000: schema \"sales\"")]
     [InlineData("journal.sql.auto-initialize = off", "\"journal\" of the journal plugin does not exist")]
-    [InlineData("snapshot-store.sql.auto-initialize = off", "relation \"snapshot\" does not exist")]
+    [InlineData("snapshot-store.sql.auto-initialize = off", "\"snapshot\" of the snapshot plugin does not exist")]
     public void A_missing_schema_or_table_should_be_named_as_worth_a_retry(string setting, string words)
     {
         Configuration.Config changed = $"akka.persistence.{setting}";
@@ -46,7 +46,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     }
 
     [Theory]
-    [InlineData("postgresql", "", "provider 'postgresql'")]
+    [InlineData("postgresql", "", "is 'postgresql'")]
     [InlineData("PostgreSQL", "Options=-c colour=red", "unrecognized configuration parameter \"colour\"")]
     [InlineData("PostgreSQL.15", "Options=-c work_mem=much", "invalid value for parameter \"work_mem\"")]
     [InlineData("PostgreSQL", "Target Session Attributes=primary", "only supported with multiple hosts")]

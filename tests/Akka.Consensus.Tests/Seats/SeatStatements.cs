@@ -13,29 +13,29 @@ internal sealed class SeatStatements : IDisposable
 {
     private readonly StatementRunner _runner;
 
-    public SeatStatements(Config plugins, string group = "default", StatementInterceptor? interceptor = null)
+    public SeatStatements(Config plugins, string group = "default", ActorSystemSetup? setup = null)
     {
         // Some specs begin with an asynchronous standby.
         var settings = new JournalSettings(JournalSettings.File, "", "", "") { AssumeDurable = true };
-        Plugins = new SeatPlugins(plugins, ActorSystemSetup.Empty, settings, group);
+        Plugins = new SeatPlugins(plugins, setup ?? ActorSystemSetup.Empty, settings, group);
         Plugins.Prepare();
-        (Events, Snapshots) = (Plugins.OpenEvents("statements"), Plugins.OpenSnapshots());
-        _runner = new StatementRunner(Events, Snapshots, Plugins.Format)
-        {
-            ExecuteDirectly = Plugins.ExecuteDirectly,
-            Interceptor = interceptor,
-        };
+        (Events, Snapshots) = (Plugins.OpenJournal(), Plugins.OpenSnapshots());
+        _runner = new StatementRunner(Events, Snapshots) { Inspect = Plugins.Inspect };
     }
 
     public SeatPlugins Plugins { get; }
 
-    public PluginEvents Events { get; }
+    public SeatRows Events { get; }
 
-    public PluginSnapshots Snapshots { get; }
+    public SeatRows Snapshots { get; }
 
     /// <summary>Consecutive rows, each of which contains the lowest byte of its number.</summary>
     public static InsertRows Insert(string stream, int first, int count = 1) =>
         new(new RowBatch(stream, first, [.. Enumerable.Range(first, count).Select(number => new[] { (byte)number })]));
+
+    /// <summary>One such row, with the read that confirms it.</summary>
+    public static InsertRows Vote(string stream, int number) =>
+        new(Insert(stream, number).Batch) { Check = new CheckSeats([new RowRange(stream, 1, number)]) };
 
     public static CheckSeats Update(string stream, long number) => new([]) { Update = new RowUpdate(stream, number, Patience) };
 

@@ -135,12 +135,14 @@ public sealed class SeatStopSpec : TestBed
     [Fact]
     public async Task A_request_that_a_stop_interrupts_should_not_count_as_a_failure_of_the_database()
     {
-        var system = (ExtendedActorSystem)StartSystem("shop", "akka.loglevel = OFF");
-        var (thread, asked) = (new PluginThread("journal", system, ActorRefs.Nobody), new TaskCompletionSource());
-        var request = thread.RunAsync(() => thread.Ask(_ => asked.TrySetResult(), isLast: _ => true));
-        await asked.Task.WaitAsync(Patience);
+        using var silent = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
+        silent.Start();
+        using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For("PostgreSQL", $"Host={silent.LocalEndpoint};Timeout=0"));
+        var journal = plugins.OpenJournal();
+        var request = journal.Thread.RunAsync(() => journal.Highest("a"));
+        using var connection = await silent.AcceptTcpClientAsync().WaitAsync(Patience);
 
-        thread.Close();
+        journal.Thread.Close();
 
         await Assert.ThrowsAsync<ObjectDisposedException>(() => request);
     }

@@ -5,7 +5,6 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;
 using Akka.Hosting;
@@ -298,8 +297,6 @@ public sealed class SqliteSeatSpec : SeatSpec
     {
         void Persist(AkkaConfigurationBuilder akka) => akka.WithSqlPersistence(new DataOptions().UseConnectionString(Provider, Connection));
 
-        // With DataOptions, the plugin creates its table without the unique index.
-        await RepairAsync(Persist);
         foreach (var mebibytes in (int[])[5, 3])
         {
             await using var replica = await StartAsync(persistence: Persist);
@@ -316,7 +313,7 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
-    public async Task A_stopped_replica_should_close_the_pool_that_the_application_cannot_name()
+    public async Task A_stopped_replica_should_close_its_connections()
     {
         var replica = await StartAsync();
         await replica.TokenAsync();
@@ -353,15 +350,14 @@ public sealed class SqliteSeatSpec : SeatSpec
     }
 
     [Fact]
-    public void A_voters_own_plugin_should_keep_the_applications_other_settings()
+    public async Task A_missing_unique_index_should_be_created_if_the_plugin_creates_its_tables()
     {
-        Configuration.Config application = "serializer = json, batch-size = 7, circuit-breaker { call-timeout = 1m, max-failures = 5 }";
+        await (await StartAsync()).DisposeAsync();
+        Execute("DROP INDEX journal_uq");
 
-        var own = PluginSections.Copy(application, "a.b", "batch-size = 8", "serializer").GetConfig("a.b");
+        await (await StartAsync()).TokenAsync();
 
-        Assert.Equal((TimeSpan.FromMinutes(1), int.MaxValue, 8, false), (own.GetTimeSpan("circuit-breaker.call-timeout"),
-            own.GetInt("circuit-breaker.max-failures"), own.GetInt("batch-size"), own.HasPath("serializer")));
-        Assert.Equal(5, application.GetInt("circuit-breaker.max-failures"));
+        Assert.Equal(1L, Execute("SELECT count(*) FROM sqlite_master WHERE name = 'journal_uq'"));
     }
 
     protected override object? Execute(string sql) => SqliteStatement.Execute(Connection, sql);

@@ -1,8 +1,6 @@
 using Akka.Consensus.Journal;
-using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Journal;
 using Xunit;
-using static Akka.Consensus.Tests.Seats.SeatStatements;
 
 namespace Akka.Consensus.Tests.Seats;
 
@@ -13,6 +11,16 @@ public sealed class SqliteStatementSpec : StatementSpec
 
     protected override string Connection => SqliteDatabase();
 
+    protected override string OtherMapping => "sqlite";
+
+    protected override string DescribeTables => """
+        SELECT group_concat(line, char(10) ORDER BY line) FROM (
+          SELECT concat_ws(' ', t.name, c.name, upper(c.type), c."notnull", c.pk > 0) AS line
+          FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table'
+          UNION ALL SELECT concat_ws(' ', i.name, i."unique", c.seqno, c.name)
+          FROM sqlite_master t, pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE t.type = 'table')
+        """;
+
     [Fact]
     public void A_partial_index_should_not_count_as_the_unique_one()
     {
@@ -20,30 +28,8 @@ public sealed class SqliteStatementSpec : StatementSpec
 
         Execute("DROP INDEX journal_uq; CREATE UNIQUE INDEX part ON journal (persistence_id, sequence_number) WHERE sequence_number > 9");
 
-        Assert.Throws<JournalException>(seat.Plugins.Database.RequireUniqueIndex);
-    }
-
-    [Fact]
-    public void A_rejected_insert_should_fail_although_the_plugin_reports_its_batch_as_successful()
-    {
-        using var seat = new SeatStatements(Application);
-
-        Assert.Throws<IOException>(() => seat.Events.Write("a", (1, new Unserializable("The payload cannot be serialized."))));
-    }
-
-    [Fact]
-    public void A_statement_without_a_response_should_fail()
-    {
-        var unresponsive = new StatementInterceptor((_, _) => throw new TimeoutException("The plugin did not respond."));
-        using var seat = new SeatStatements(Application, interceptor: unresponsive);
-
-        Assert.Equal("The plugin did not respond.", seat.Try(Insert("a", first: 1)).Failure);
+        Assert.Throws<JournalException>(seat.Plugins.Database.RequireTable);
     }
 
     protected override object? Execute(string sql) => SqliteStatement.Execute(Connection, sql);
-
-    private sealed class Unserializable(string reason)
-    {
-        public int Value => throw new InvalidOperationException(reason);
-    }
 }

@@ -1,5 +1,9 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Migrations;
+using Akka.Consensus.Seats.Database;
+using Akka.Persistence;
 using Xunit;
 using static Akka.Consensus.Tests.Seats.SeatStatements;
 
@@ -13,6 +17,96 @@ public abstract class StatementSpec : TestBed
     protected abstract string Connection { get; }
 
     protected Config Application => SqlPlugins.For(Provider, Connection);
+
+    /// <summary>The plugin's table mapping for the tables of an older plugin.</summary>
+    protected abstract string OtherMapping { get; }
+
+    /// <summary>A query for all columns and indexes, as one text.</summary>
+    protected abstract string DescribeTables { get; }
+
+    [Fact]
+    public void An_insert_should_be_committed_before_the_statement_that_travels_with_it_begins()
+    {
+        using var seat = new SeatStatements(Application);
+        var connector = seat.Plugins.Database.Connector;
+        using var link = new DatabaseLink(connector, smallestPool: 0);
+        var insert = new TableSql(connector.Dialect, connector.Names, "prefix/").Insert(Insert("a", first: 1));
+
+        // This failure would undo an open transaction.
+        Assert.Throws<IOException>(() => link.Execute(insert.Then(new Sql("SELECT * FROM missing")) with { IsFrequent = false }));
+
+        Assert.Equal(1L, Execute("SELECT count(*) FROM journal"));
+    }
+
+    [Fact]
+    public void The_read_of_a_vote_should_find_its_rows_and_the_table_of_seats()
+    {
+        using var seat = new SeatStatements(Application);
+        seat.Run(Insert(SeatTable.Stream, first: 4));
+        seat.Run(Insert("a", first: 1, count: 2));
+
+        var read = seat.Run(Vote("a", 3)).Check!;
+
+        Assert.Equal((4, false, (3, 3, 0)), (read.Number, read.IsStandby, ResultOf(read.Ranges[0])));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_plugin_should_read_the_rows_and_snapshots_of_a_seat(bool hasOtherMapping)
+    {
+        Config mapping = !hasOtherMapping ? Config.Empty : $$"""
+            akka.persistence.journal.sql { table-mapping = {{OtherMapping}}, tag-write-mode = Csv }
+            akka.persistence.snapshot-store.sql.table-mapping = {{OtherMapping}}
+            """;
+        var config = mapping.WithFallback(Application);
+        using var seat = new SeatStatements(config);
+        seat.Run(Insert("a", first: 1, count: 256));
+        seat.Run(new DeleteRows("a", upTo: 254));
+        seat.Run(Insert("b", first: 7));
+        seat.Run(new DeleteRows("b", upTo: 9));
+        Array.ForEach<StoreSnapshot>([new("a", 1, [1]), new("a", 2, [2]), new("a", 3, [2]), new("a", 3, [3])], store => seat.Run(store));
+        seat.Run(new DeleteOlderSnapshots("a", 2));
+
+        var system = await StartPluginsAsync(ConfigurationFactory
+            .ParseString("akka.persistence { journal.sql.auto-initialize = off, snapshot-store.sql.auto-initialize = off }")
+            .WithFallback(config));
+        var plugin = new PluginReader(system, config.GetConfig("akka.persistence.journal.sql"),
+            config.GetConfig("akka.persistence.snapshot-store.sql"), "akka-consensus/default/");
+
+        Assert.Equal([(255, "FF"), (256, "00")], plugin.Read("a", 1, 300, max: 300).Select(row => (row.SequenceNr, Hex(row.Payload))));
+        Assert.Equal((0, 7), (plugin.Read("b", 1, 300, max: 300).Count, plugin.Highest("b")));
+        Assert.Equal([null, "02", "03"], Enumerable.Range(1, 3).Select(upTo => Hex(plugin.LatestSnapshot("a", upTo)?.Snapshot)));
+
+        static string? Hex(object? payload) => payload is null ? null : Convert.ToHexString((byte[])payload);
+    }
+
+    [Fact]
+    public virtual async Task The_tables_of_a_seat_should_be_those_that_the_plugin_creates()
+    {
+        new SeatStatements(Application).Dispose();
+        var own = Execute(DescribeTables);
+        Execute("DROP TABLE journal; DROP TABLE snapshot; DROP TABLE tags");
+
+        await StartPluginsAsync(Application);
+
+        Assert.Equal($"{Execute(DescribeTables)}".Split('\n'), $"{own}".Split('\n'));
+    }
+
+    [Fact]
+    public async Task Replicas_that_start_together_should_all_find_their_tables()
+    {
+        using var together = new Barrier(4);
+
+        await Task.WhenAll(Enumerable.Range(1, together.ParticipantCount).Select(number => Task.Factory.StartNew(() =>
+        {
+            together.SignalAndWait();
+            using var seat = new SeatStatements(Application);
+            seat.Run(Insert("a", number));
+        }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+
+        Assert.Equal(4L, Execute("SELECT count(*) FROM journal"));
+    }
 
     [Fact]
     public void An_update_that_finds_no_row_should_confirm_nothing()
@@ -123,5 +217,42 @@ public abstract class StatementSpec : TestBed
     /// <summary>Runs a statement, and returns its first value.</summary>
     protected abstract object? Execute(string sql);
 
+    /// <summary>How often the client sends something after the server has, for a statement that it has sent before.</summary>
+    protected async Task<int> RoundTripsOfAVoteAsync(int port)
+    {
+        var (trips, wasAnswer) = (0, true);
+        await using var network = new TcpProxy(port)
+        {
+            IsCut = (_, isAnswer) =>
+            {
+                if (Interlocked.Exchange(ref wasAnswer, isAnswer) && !isAnswer)
+                    Interlocked.Increment(ref trips);
+                return false;
+            },
+        };
+        using var seat = new SeatStatements(SqlPlugins.For(Provider, $"{Connection};Port={network.Port}"));
+        seat.Run(Vote("a", 1));
+        var before = trips;
+        seat.Run(Vote("a", 2));
+        return trips - before;
+    }
+
     private static (long Count, long Highest, long Trimmed) ResultOf(RowRange range) => (range.Count, range.Highest, range.Trimmed);
+
+    /// <summary>Completes when both plugins have answered an actor.</summary>
+    private async Task<ExtendedActorSystem> StartPluginsAsync(Config config)
+    {
+        var (system, recovered) = (StartSystem("plain", ConfigurationFactory.ParseString(LongTimeouts).WithFallback(config)),
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        system.ActorOf(Props.Create(() => new Recovering(recovered)));
+        await recovered.Task.WaitAsync(Patience);
+        return (ExtendedActorSystem)system;
+    }
+
+    private sealed class Recovering : ReceivePersistentActor
+    {
+        public Recovering(TaskCompletionSource recovered) => Recover<RecoveryCompleted>(_ => recovered.SetResult());
+
+        public override string PersistenceId => "any";
+    }
 }

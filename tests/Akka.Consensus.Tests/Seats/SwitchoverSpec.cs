@@ -30,7 +30,7 @@ public sealed class SwitchoverSpec : TestBed, IDisposable
     }
 
     [Fact]
-    public async Task A_seat_should_leave_a_read_only_server_also_if_only_its_pool_has_found_the_old_address()
+    public async Task A_seat_should_leave_a_read_only_server_also_if_only_its_journal_has_found_the_old_address()
     {
         await using var replica = await StartAsync(akka => akka.WithSqlPersistence(Connection, Provider));
         var token = await replica.TokenAsync();
@@ -38,7 +38,8 @@ public sealed class SwitchoverSpec : TestBed, IDisposable
         Assert.True(await replica.TokenAsync() > token);
 
         _name.Redirect(_servers.StandbyPort);
-        replica.Keeper.Plugins.Database.Pool.ClearOwn();
+        _servers.Execute(Database, "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE pid = "
+            + "(SELECT pid FROM pg_stat_activity WHERE application_name = 'akka-consensus' ORDER BY backend_start DESC LIMIT 1)");
         var decision = replica.DecideAsync("first");
         await UntilAsync(() => replica.Consensus.JournalProblem?.Contains("read-only", StringComparison.Ordinal) == true);
         _name.Redirect(_servers.PrimaryPort);
@@ -77,8 +78,6 @@ public sealed class SwitchoverSpec : TestBed, IDisposable
                 .UseProvider(Provider)
             : new DataOptions().UseConnectionString(Provider, Connection);
 
-        // With DataOptions, the plugin creates no unique index.
-        await (await StartAsync(akka => akka.WithSqlPersistence(Connection, Provider))).DisposeAsync();
         await using var replica = await StartAsync(akka => akka.WithSqlPersistence(options));
         var token = await replica.TokenAsync();
 

@@ -15,7 +15,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
     // An executor, a serializer, a journal and a hosted service cannot be written without the types that Akka passes to them.
     private static readonly string[] Plugins =
     [
-        "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "PluginEvents", "PluginThread", "JournalLog",
+        "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "PluginReader", "JournalLog",
         "StopOrder", "SeatJournalTable",
     ];
 

@@ -1,14 +1,15 @@
-using System.Globalization;
+using System.Collections.Concurrent;
 using Akka.Consensus.Core.Seats;
 
 namespace Akka.Consensus.Seats.Database;
 
-/// <summary>The SQL of a <see cref="CheckRows"/> on one of the plugin's tables. It takes one round trip. Immutable.</summary>
+/// <summary>The SQL of a <see cref="CheckRows"/> on one of the plugin's tables. It takes one round trip. Thread-safe.</summary>
 /// <param name="dialect">The kind of database.</param>
 /// <param name="table">The table.</param>
 /// <param name="prefix">Precedes each persistence id.</param>
 internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, string prefix)
 {
+    private readonly ConcurrentDictionary<int, string> _texts = new();
     private readonly string _table = dialect.NameOf(table);
     private readonly string _id = dialect.Quote(table.PersistenceId);
     private readonly string _number = dialect.Quote(table.SequenceNumber);
@@ -17,8 +18,32 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
     // addition, PostgreSQL may search the index on the numbers of all the application's streams.
     private string LastOfSeats => $"(SELECT MAX({_number} + 0) AS highest FROM {_table} WHERE {_id} = @seats) seats";
 
-    /// <summary>The text, which has the parameters of <see cref="ParametersOf"/>. It depends only on the kind of check.</summary>
-    public string TextOf(CheckRows check)
+    public Sql Of(CheckRows check)
+    {
+        // The text depends only on these. A table gets either checks of snapshots, or the others.
+        var kind = (4 * check.Ranges.Count) + (check is CheckSeats ? 2 : 0) + (check.Update is null ? 0 : 1);
+        return new Sql(_texts.TryGetValue(kind, out var text) ? text : _texts[kind] = TextOf(check), [.. ParametersOf(check)])
+        {
+            IsFrequent = check is CheckSeats,
+            Seconds = (int?)check.Update?.Timeout.TotalSeconds ?? Sql.UsualSeconds,
+        };
+    }
+
+    /// <summary>Fills in the results from the only row.</summary>
+    public static void Read(CheckRows check, List<object[]> results)
+    {
+        const int FirstOfRanges = 4, OfEachRange = 3;
+        var row = results is [var only] ? only : throw new IOException("The server has returned no result.");
+        (check.HasUpdated, check.IsStandby) = (Number(0) > 0, Number(3) > 0);
+        if (check is CheckSeats seats)
+            (seats.Number, seats.Row) = (Number(1), row[2] as byte[]);
+        for (int i = 0, at = FirstOfRanges; i < check.Ranges.Count; i++, at += OfEachRange)
+            (check.Ranges[i].Count, check.Ranges[i].Highest, check.Ranges[i].Trimmed) = (Number(at), Number(at + 1), Number(at + 2));
+
+        long Number(int column) => SeatRows.NumberOf(row[column]);
+    }
+
+    private string TextOf(CheckRows check)
     {
         List<string> results =
         [
@@ -26,13 +51,13 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
             check is CheckSeats { Update: not null }
                 ? $"(SELECT {dialect.Quote(table.Payload)} FROM {_table} WHERE {_id} = @seats AND {_number} = seats.highest)"
                 : "NULL",
-            dialect.HasStandby,
+            dialect.IsStandby,
             .. check.Ranges.Select((_, i) => $"r{i}.live, r{i}.highest, r{i}.trimmed"),
         ];
         List<string> sources = [.. check is CheckSeats ? [LastOfSeats] : (string[])[], .. check.Ranges.Select((_, i) => Count(i))];
         var query = string.Join(", ", results) + (sources.Count == 0 ? "" : $" FROM {string.Join(", ", sources)}");
         if (check.Update is null)
-            return $"SELECT 0, {query}";
+            return dialect.Read($"SELECT 0, {query}");
 
         // MySQL and SQL Server do not log an update that changes nothing. The snapshots' column has no type that all mappings share, but
         // their update matters only on PostgreSQL. A row's time moves by 100 ns.
@@ -40,45 +65,23 @@ internal sealed class CheckStatement(PluginDialect dialect, JournalNames table, 
         return dialect.UpdateAndSelect(_table, $"{created} = {created}{(check is CheckSnapshots ? "" : " + 1")}", row, query);
     }
 
-    public IEnumerable<(string Name, object Value)> ParametersOf(CheckRows check)
+    private List<(string Name, object Value)> ParametersOf(CheckRows check)
     {
-        if (check is CheckSeats)
-            yield return ("@seats", prefix + SeatTable.Stream);
+        List<(string, object)> all = check is CheckSeats ? [("@seats", prefix + SeatTable.Stream)] : [];
         if (check.Update is { } update)
+            all.AddRange(("@updated", prefix + update.Stream), ("@number", update.Number));
+        for (var i = 0; i < check.Ranges.Count; i++)
         {
-            yield return ("@updated", prefix + update.Stream);
-            yield return ("@number", update.Number);
+            var range = check.Ranges[i];
+            all.AddRange(($"@stream{i}", prefix + range.Stream), ($"@first{i}", range.First), ($"@last{i}", range.Last));
         }
 
-        if (check.Ranges.Count > 0 && table.Deleted is not null)
-            yield return ("@deleted", true);
-        foreach (var (i, range) in check.Ranges.Index())
-        {
-            yield return ($"@stream{i}", prefix + range.Stream);
-            yield return ($"@first{i}", range.First);
-            yield return ($"@last{i}", range.Last);
-        }
-    }
-
-    /// <summary>Fills in the results.</summary>
-    /// <param name="check">The statement.</param>
-    /// <param name="row">The values of its only row.</param>
-    /// <param name="deserialize">Turns the stored form of a row into its content.</param>
-    public static void Read(CheckRows check, object[] row, Func<byte[], byte[]> deserialize)
-    {
-        const int FirstOfRanges = 4, OfEachRange = 3;
-        (check.HasUpdated, check.HasStandby) = (Number(0) > 0, Number(3) > 0);
-        if (check is CheckSeats seats)
-            (seats.Number, seats.Row) = (Number(1), row[2] is DBNull ? null : deserialize((byte[])row[2]));
-        foreach (var (range, at) in check.Ranges.Select((range, i) => (range, FirstOfRanges + (i * OfEachRange))))
-            (range.Count, range.Highest, range.Trimmed) = (Number(at), Number(at + 1), Number(at + 2));
-
-        long Number(int column) => row[column] is DBNull ? 0 : Convert.ToInt64(row[column], CultureInfo.InvariantCulture);
+        return all;
     }
 
     private string Count(int i)
     {
-        var isDeleted = table.Deleted is { } deleted ? $"{dialect.Quote(deleted)} = @deleted" : "1 = 0";
+        var isDeleted = table.Deleted is { } deleted ? $"{dialect.Quote(deleted)} = {dialect.Literal(true)}" : "1 = 0";
         return $"""
             (SELECT SUM(CASE WHEN {isDeleted} THEN 0 ELSE 1 END) AS live, MAX({_number}) AS highest,
               MAX(CASE WHEN {isDeleted} THEN {_number} ELSE 0 END) AS trimmed

@@ -31,30 +31,18 @@ internal sealed class CommitWatch
         notice.AddEventHandler(connection, Delegate.CreateDelegate(notice.EventHandlerType!, this, handler.Method));
     }
 
-    /// <summary>Runs statements that end with a commit on the watched connection.</summary>
-    /// <exception cref="CancelledCommitException">The commit's wait for the standby was cancelled.</exception>
-    public void Commit(Action write)
-    {
-        _wasCancelled = false;
-        write();
-        ThrowIfCancelled();
-    }
+    /// <summary>Call it before statements that commit.</summary>
+    public void Reset() => _wasCancelled = false;
 
-    /// <inheritdoc cref="Commit"/>
-    public async Task CommitAsync(Func<Task> write)
-    {
-        _wasCancelled = false;
-        await write().ConfigureAwait(false);
-        ThrowIfCancelled();
-    }
-
-    private void ThrowIfCancelled()
+    /// <summary>Call it after them.</summary>
+    /// <exception cref="CancelledCommitException">A commit's wait for the standby was cancelled.</exception>
+    public void ThrowIfCancelled()
     {
         if (!_wasCancelled)
             return;
 
         // The server may be a former primary. The next connection must resolve the host again, and not come from the pool.
-        _connection.GetType().GetMethod("ClearPool")!.Invoke(null, [_connection]);
+        SharedPool.Clear(_connection);
         throw new CancelledCommitException();
     }
 

@@ -9,16 +9,10 @@ internal static class DatabaseErrors
     private const string MySql = "MySqlException";
     private const string SqlServer = "SqlException";
 
-    /// <summary>Whether a server has refused a write because it is read-only. The plugin may have wrapped the driver's exception.</summary>
-    public static bool IsReadOnly(Exception? failure) => failure switch
-    {
-        null => false,
-        AggregateException several => several.InnerExceptions.Any(IsReadOnly),
-        DbException { SqlState: "25006" } => true,
-
-        // MySQL's numbers are for read_only, a read-only transaction, and three forms of innodb_read_only.
-        _ => CodeOf(failure) is (MySql, 1290 or 1792 or 1036 or 1836 or 1874) or (SqlServer, 3906) || IsReadOnly(failure.InnerException),
-    };
+    /// <summary>Whether a server has refused a write because it is read-only.</summary>
+    /// <remarks>MySQL's numbers are for read_only, a read-only transaction, and three forms of innodb_read_only.</remarks>
+    public static bool IsReadOnly(Exception failure) => failure is DbException { SqlState: "25006" }
+        || CodeOf(failure) is (MySql, 1290 or 1792 or 1036 or 1836 or 1874) or (SqlServer, 3906);
 
     /// <summary>Whether a failure, or its cause, says that the database does not exist.</summary>
     public static bool IsMissingDatabase(Exception? failure) => failure switch
@@ -33,13 +27,13 @@ internal static class DatabaseErrors
     public static bool IsDeniedQuery(DbException failure) => CodeOf(failure) is (SqlServer, 229 or 230 or 297 or 300)
         || failure is { IsTransient: false, SqlState: [_, _, ..] state } && state[..2] is not ("08" or "57" or "70");
 
-    /// <summary>Whether a driver's message says that its pool had no free connection. No driver has a code for that.</summary>
-    public static bool IsPoolTimeout(string message) => message.Contains("Max Pool Size", StringComparison.OrdinalIgnoreCase)
-        || message.Contains("pooled connections are in use", StringComparison.Ordinal);
+    /// <summary>Whether a constraint has refused a row, as the unique index does for the loser of a race.</summary>
+    public static bool IsRefusedRow(Exception failure) => CodeOf(failure) is (SqlServer, 2601 or 2627) or (MySql, 1062)
+        || failure is DbException { SqlState: ['2', '3', ..] } or Microsoft.Data.Sqlite.SqliteException { SqliteErrorCode: 19 };
 
     /// <summary>Which rule of a table has forbidden an update, as a sentence; null for any other failure.</summary>
     /// <remarks>PostgreSQL names a publication only in the error's detail, which Npgsql hides.</remarks>
-    public static string? FindDenial(Exception failure) => ((failure as DbException)?.SqlState, CodeOf(failure)) switch
+    public static string? FindDenial(Exception? failure) => ((failure as DbException)?.SqlState, CodeOf(failure)) switch
     {
         ("42P10", _) => "A publication of the table has a row filter or a column list that forbids updates.",
         ("55000", _) => "A publication includes the table's updates, but the table has no replica identity.",
@@ -48,6 +42,6 @@ internal static class DatabaseErrors
         _ => null,
     };
 
-    private static (string Driver, int? Number) CodeOf(Exception failure) =>
-        (failure.GetType().Name, failure is DbException ? failure.GetType().GetProperty("Number")?.GetValue(failure) as int? : null);
+    private static (string? Driver, int? Number) CodeOf(Exception? failure) =>
+        (failure?.GetType().Name, failure is DbException ? failure.GetType().GetProperty("Number")?.GetValue(failure) as int? : null);
 }

@@ -3,27 +3,47 @@ using System.Data.Common;
 namespace Akka.Consensus.Seats.Database;
 
 /// <summary>MySQL and MariaDB.</summary>
-internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
+internal sealed class MySqlDialect(string provider) : PluginDialect
 {
     private const string Flush = "innodb_flush_log_at_trx_commit";
     private const string FindLogReader = "SELECT 1 FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' LIMIT 1";
     private const string ReadReplication =
         "SHOW GLOBAL STATUS WHERE variable_name = 'Slaves_connected' OR variable_name LIKE 'Rpl_semi_sync%'";
 
-    public override string VoterPool => "Minimum Pool Size=0;Connection Reset=false" + (hasApplicationName ? $";{Application}" : "");
+    // The server's default could be READ UNCOMMITTED. A binary log of statements would refuse READ COMMITTED.
+    private const string SetLevel = "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ";
+    private const string Connector = "MySqlConnector";
+
+    private static readonly string[] Both =
+        [$"{Connector}.MySqlConnection, {Connector}", "MySql.Data.MySqlClient.MySqlConnection, MySql.Data"];
+
+    // Where the provider names neither, linq2db prefers MySql.Data too.
+    public override string[] Drivers => provider.Contains(Connector, StringComparison.Ordinal) ? Both[..1] : [Both[1], Both[0]];
+
+    public override ColumnTypes Types =>
+        new("BIGINT AUTO_INCREMENT PRIMARY KEY", "BIGINT", "INT", "BOOLEAN", length => $"VARCHAR({length})", "LONGBLOB");
 
     // MySql.Data implements this option with a call that only Windows has.
-    public override string KeepAlive(DbConnection connection) =>
-        connection.GetType().Namespace is "MySqlConnector" ? $"Keepalive={KeepAliveSeconds};" : "";
+    public override string OwnDefaults(string given, Type driver) => driver.Namespace is Connector ? $"Keepalive={KeepAliveSeconds};" : "";
+
+    public override string OwnSuffix(Type driver) => driver.Namespace is Connector ? Application : "";
 
     public override string Quote(string name) => $"`{name}`";
 
     // A schema is a database here, and linq2db ignores the name.
     public override string NameOf(JournalNames table) => Quote(table.Table);
 
-    // A proxy keeps a transaction on one server. As a subquery of the update, the query would wait for others' uncommitted rows.
-    public override string UpdateAndSelect(string table, string change, string row, string query) =>
-        $"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION; {base.UpdateAndSelect(table, change, row, query)}; COMMIT";
+    public override string Transaction(string statements) => $"{SetLevel}; START TRANSACTION; {statements}; COMMIT";
+
+    // A failed statement then leaves no transaction open. The commits matter only on a server without autocommit.
+    public override string Commit(string statement) => $"{statement}; COMMIT";
+
+    public override string Read(string query) => $"{SetLevel}; {query}; COMMIT";
+
+    // Deleting a row that does not exist locks its gap, so two voters would deadlock.
+    public override string Replace(string existing, string row) => Commit($"REPLACE {row}");
+
+    public override string UniqueConstraintOf(JournalNames table) => table.PersistenceId;
 
     public override string FindAnyTable => "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() LIMIT 1";
 
@@ -57,13 +77,6 @@ internal sealed class MySqlDialect(bool hasApplicationName) : PluginDialect
         $"SELECT engine FROM information_schema.tables WHERE {Is(table)} AND engine <> 'InnoDB'") is { } engine
         ? $"has the engine {engine}, but a voter needs InnoDB's transactions. Change it: ALTER TABLE {NameOf(table)} ENGINE = InnoDB"
         : null;
-
-    // Only MariaDB has these variables.
-    public override string? FindOutageRisk(DbConnection connection) =>
-        Variable(connection, "idle_transaction_timeout") is "0" && Variable(connection, "idle_write_transaction_timeout") is "0"
-            ? "never ends an idle transaction. If a host is lost during a write, its open transaction can block the next holder of its "
-            + "seat for hours. Set idle_write_transaction_timeout in the server's configuration, for example to 30."
-            : null;
 
     // With a binary log, InnoDB syncs only the prepared transaction. A recovery rolls that back unless the binary log has it.
     private static string? FindUnsyncedLog(DbConnection connection) =>

@@ -21,10 +21,10 @@ internal static class PluginChecks
     /// <param name="settings">May name the plugins.</param>
     public static IEnumerable<string> WarnOfUntested(Config config, ActorSystemSetup setup, JournalSettings settings)
     {
-        var plugins = PluginSections.Of(config, settings);
-        return IsSqlServer(plugins.JournalId) || IsSqlServer(plugins.SnapshotsId) ? [UntestedSqlServer] : [];
+        var (_, journal, snapshots) = PluginSections.OfSeats(config, setup, settings);
+        return IsSqlServer(journal) || IsSqlServer(snapshots) ? [UntestedSqlServer] : [];
 
-        bool IsSqlServer(string id) => PluginDialect.Find(new PluginConnector(config.GetConfig(id), setup).Provider) is SqlServerDialect;
+        static bool IsSqlServer(PluginConnector plugin) => PluginDialect.Find(plugin.Provider) is SqlServerDialect;
     }
 
     /// <summary>

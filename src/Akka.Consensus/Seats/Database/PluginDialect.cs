@@ -3,60 +3,93 @@ using System.Globalization;
 
 namespace Akka.Consensus.Seats.Database;
 
-/// <summary>What <see cref="PluginDatabase"/> must ask differently on each kind of database.</summary>
+/// <summary>The connection settings and the SQL that differ between the kinds of database.</summary>
 /// <remarks>A finding completes a sentence that begins with the database or the table, and includes the remedy.</remarks>
 internal abstract class PluginDialect
 {
-    protected const string Application = "Application Name=akka-consensus";
+    protected const string Application = ";Application Name=akka-consensus";
     protected const string UsePrimary = "Connect to the primary, and never fail over to an asynchronous replica, which may lack votes.";
 
     /// <summary>Firewalls and NAT gateways forget a connection that is idle for some minutes, and then drop its packets.</summary>
     protected const int KeepAliveSeconds = 10;
 
-    private const int SecondsPerYear = 365 * 24 * 3600;
+    /// <summary>The types of the drivers' connections, with their assemblies. The first that the application has is used.</summary>
+    public abstract string[] Drivers { get; }
 
-    /// <summary>Connection settings that give the voter a pool of its own, without idle connections or a reset for each use.</summary>
-    public abstract string VoterPool { get; }
+    public abstract ColumnTypes Types { get; }
 
-    /// <summary>Follows the connection string for the statements of <see cref="PluginDatabase"/> that do not use that pool.</summary>
-    public virtual string CheckSuffix => "";
+    /// <summary>An expression for <see cref="Core.Seats.CheckRows.IsStandby"/>.</summary>
+    public virtual string IsStandby => "0";
 
-    /// <summary>An expression that is 1 for <see cref="Core.Seats.CheckRows.HasStandby"/>, where a cancelled commit succeeds.</summary>
-    public virtual string HasStandby => "0";
+    /// <summary>Sets up a connection of our own; null if that needs nothing.</summary>
+    public virtual string? TuneSession => null;
+
+    public virtual string Rollback => "ROLLBACK";
 
     /// <returns>Null for an unknown provider.</returns>
     public static PluginDialect? Find(string provider)
     {
-        return provider is "SQLite.MS" ? new SqliteDialect()
+        return provider is SqliteDialect.Provider ? new SqliteDialect()
             : Has("PostgreSQL") || Has("Npgsql") ? new PostgresDialect()
-            : Has("MySql") || Has("MariaDB") ? new MySqlDialect(hasApplicationName: Has("MySqlConnector"))
-            : Has("SqlServer") || Has("SqlClient") ? new SqlServerDialect()
+            : Has("MySql") || Has("MariaDB") ? new MySqlDialect(provider)
+            : Has("SqlServer") || Has("SqlClient") ? new SqlServerDialect(provider)
             : null;
 
-        bool Has(string name) => provider.Contains(name, StringComparison.OrdinalIgnoreCase);
+        bool Has(string name) => provider.Contains(name, StringComparison.Ordinal);
     }
 
-    /// <summary>Follows <see cref="VoterPool"/>, and limits it to one connection, of which <paramref name="idle"/> stay open.</summary>
-    /// <remarks>
-    /// Npgsql closes all connections of a pool if the server refuses a further one. No statement waits for a connection while it has one,
-    /// so the limit cannot cause a deadlock.
-    /// </remarks>
-    public virtual string LimitPool(int idle) => $";Max Pool Size=1;Min Pool Size={idle}";
+    /// <summary>Precedes the application's connection string for a connection of our own, so the application can override it.</summary>
+    public virtual string OwnDefaults(string given, Type driver) => "";
 
-    /// <summary>Ends the connection string of one of the voter's pools, and replaces the application's connection lifetime.</summary>
-    /// <remarks>A driver has a pool for each distinct setting, and a lifetime of years has no other effect. 0 is no limit.</remarks>
-    public virtual string NamePool(int pool) => $";Connection Lifetime={pool * SecondsPerYear}";
-
-    /// <summary>Turns on TCP keepalives. It precedes the application's connection string, which may have a value of its own.</summary>
-    /// <param name="connection">Shows the driver and the transport.</param>
-    public virtual string KeepAlive(DbConnection connection) => "";
+    /// <summary>Follows that string.</summary>
+    public virtual string OwnSuffix(Type driver) => Application;
 
     public virtual string Quote(string name) => $"\"{name}\"";
 
+    public string Quote(params string[] names) => string.Join(", ", names.Select(Quote));
+
+    public virtual string Literal(bool value) => value ? "1" : "0";
+
     public virtual string NameOf(JournalNames table) => (table.Schema is null ? "" : $"{Quote(table.Schema)}.") + Quote(table.Table);
 
-    /// <summary>The application's connection string, without what keeps blocking statements from running.</summary>
+    /// <summary>The application's connection string, with what our statements need.</summary>
     public virtual string Adapt(string connectionString) => connectionString;
+
+    /// <summary>Runs statements atomically, and commits them before any that follows, whatever the session's settings are.</summary>
+    public abstract string Transaction(string statements);
+
+    /// <summary>The same for one statement.</summary>
+    public virtual string Commit(string statement) => Transaction(statement);
+
+    /// <summary>Runs a query on the rows that are committed when it begins, and leaves no transaction open.</summary>
+    public virtual string Read(string query) => query;
+
+    /// <summary>One statement that inserts rows into the journal table.</summary>
+    public virtual Sql Insert(JournalNames table, EventRows rows)
+    {
+        List<(string, object)> parameters = [("@created", DateTime.UtcNow.Ticks)];
+        var columns = rows.ColumnsOf(table);
+        var names = new string[columns.Length];
+        var values = rows.Ids.Select((_, row) =>
+        {
+            // Most columns have one value in all rows, and the drivers look up each parameter by a linear search.
+            for (var i = 0; i < columns.Length; i++)
+            {
+                if (row == 0 || !Equals(columns[i].GetValue(row), columns[i].GetValue(row - 1)))
+                    parameters.Add((names[i] = $"@value{parameters.Count}", columns[i].GetValue(row)!));
+            }
+
+            return $"({CommonValues(table)}, {string.Join(", ", names)})";
+        });
+        return new Sql($"{InsertInto(table)} VALUES {string.Join(", ", values)}", [.. parameters]);
+    }
+
+    /// <summary>Stores a row in place of an existing one, and commits.</summary>
+    /// <param name="existing">The table, and the condition of the existing row.</param>
+    /// <param name="row">An insert without its first word.</param>
+    public virtual string Replace(string existing, string row) => Transaction($"DELETE FROM {existing}; INSERT {row}");
+
+    public virtual object SnapshotTime(DateTime time) => time.Ticks;
 
     /// <summary>Updates a row, and selects on the same server. The first result is the number of such rows.</summary>
     /// <param name="table">The quoted table.</param>
@@ -64,7 +97,7 @@ internal abstract class PluginDialect
     /// <param name="row">The condition of the row.</param>
     /// <param name="query">A query without its first word.</param>
     public virtual string UpdateAndSelect(string table, string change, string row, string query) =>
-        $"UPDATE {table} SET {change} WHERE {row}; SELECT (SELECT COUNT(*) FROM {table} WHERE {row}), {query}";
+        Transaction($"UPDATE {table} SET {change} WHERE {row}; SELECT (SELECT COUNT(*) FROM {table} WHERE {row}), {query}");
 
     /// <summary>A query that has a value only if the table exists.</summary>
     public abstract string FindTable(JournalNames table);
@@ -85,14 +118,20 @@ internal abstract class PluginDialect
 
     /// <summary>A query that is 1 if the journal has an event of this serializer, and otherwise 0.</summary>
     public string HasEventOf(JournalNames table, int serializer) => string.Create(CultureInfo.InvariantCulture,
-        $"SELECT CASE WHEN EXISTS (SELECT 1 FROM {NameOf(table)} WHERE {Quote(table.Serializer!)} = {serializer}) THEN 1 ELSE 0 END");
+        $"SELECT CASE WHEN EXISTS (SELECT 1 FROM {NameOf(table)} WHERE {Quote(table.Serializer)} = {serializer}) THEN 1 ELSE 0 END");
 
     /// <summary>The payload column, if it holds fewer bytes than a piece may have; otherwise null.</summary>
     public virtual ShortColumn? FindShortColumn(DbConnection connection, JournalNames table) => null;
 
+    /// <summary>The plugin's name for the journal's unique constraint; null if it creates an index instead.</summary>
+    public virtual string? UniqueConstraintOf(JournalNames table) => null;
+
+    /// <summary>The plugin's name for an index, given the names of its table and its columns.</summary>
+    public virtual string IndexOf(string columns) => $"{columns}_idx";
+
     public string CreateUniqueIndex(JournalNames table) =>
-        $"CREATE UNIQUE INDEX {Quote($"{table.Table}_unique")} ON {NameOf(table)} "
-        + $"({Quote(table.PersistenceId)}, {Quote(table.SequenceNumber)})";
+        $"CREATE UNIQUE INDEX {Quote(UniqueConstraintOf(table) ?? $"{table.Table}_uq")} ON {NameOf(table)} "
+        + $"({Quote(table.PersistenceId, table.SequenceNumber)})";
 
     /// <summary>Why the database cannot hold seats, although it may keep its commits; null if it can.</summary>
     public virtual string? FindSeatObstacle(DbConnection connection) => null;
@@ -107,11 +146,18 @@ internal abstract class PluginDialect
 
     public virtual string? FindTableFault(DbConnection connection, JournalNames table) => null;
 
-    /// <summary>A setting with which one process can block the seats of others.</summary>
-    public virtual string? FindOutageRisk(DbConnection connection) => null;
+    /// <summary>The head of an insert. Its columns are those of <see cref="CommonValues"/>, and then those of the rows.</summary>
+    protected string InsertInto(JournalNames table)
+    {
+        string?[] columns =
+        [
+            table.Deleted, table.Created, table.Tags, table.PersistenceId, table.SequenceNumber, table.Payload, table.Serializer,
+            table.Manifest, table.Writer,
+        ];
+        return $"INSERT INTO {NameOf(table)} ({Quote([.. columns.OfType<string>()])})";
+    }
 
-    /// <summary>The connection string with a limit for open transactions; null if it cannot contain one.</summary>
-    public virtual string? GuardedConnection(string connectionString) => null;
+    protected string CommonValues(JournalNames table) => $"{Literal(false)}, @created{(table.Tags is null ? "" : ", ''")}";
 
     /// <param name="connection">The database.</param>
     /// <param name="table">The table.</param>

@@ -21,9 +21,8 @@ internal static class PostgresCommand
     /// A pooler may give a prepared statement's name to other clients too. It invents a process id, since no server process belongs to the
     /// connection.
     /// </remarks>
-    public static bool CanPrepare(this DbConnection connection, int seconds) =>
-        Equals(connection.GetType().GetProperty("ProcessID")?.GetValue(connection),
-            connection.QueryWithin(seconds, "SELECT pg_backend_pid()"));
+    public static bool CanPrepare(this DbConnection connection) =>
+        Equals(connection.GetType().GetProperty("ProcessID")?.GetValue(connection), connection.Query("SELECT pg_backend_pid()"));
 
     /// <summary>The command of <see cref="QueryWithin"/>.</summary>
     public static DbCommand CommandOf(this DbConnection connection, int? seconds, string sql, params object[] values)

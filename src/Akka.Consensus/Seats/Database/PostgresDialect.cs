@@ -1,37 +1,77 @@
 using System.Data.Common;
-using System.Text;
 
 namespace Akka.Consensus.Seats.Database;
 
 /// <summary>PostgreSQL, through Npgsql.</summary>
 internal sealed class PostgresDialect : PluginDialect
 {
+    // The server's settings could hide the warning of a cancelled commit. Behind a pooler, only a transaction's own settings last.
+    private const string ShowWarnings = "set_config('client_min_messages', 'warning', true)";
+
+    private static readonly string[] Columns = ["@ids", "@numbers", "@payloads", "@serializers", "@manifests", "@writers"];
+
+    // The insert into the last table, which is the only one for most instances.
+    private volatile Tuple<JournalNames, string>? _insert;
+
     /// <summary>Whether the votes are prepared transactions.</summary>
     public bool IsPrepared { get; init; }
 
-    public override string VoterPool => $"{Application};Minimum Pool Size=0;No Reset On Close=true";
+    public override string[] Drivers => ["Npgsql.NpgsqlConnection, Npgsql"];
 
-    public override string HasStandby =>
-        "CASE WHEN current_setting('synchronous_standby_names', true) <> '' OR pg_is_in_recovery() THEN 1 ELSE 0 END";
+    public override ColumnTypes Types => new("bigserial PRIMARY KEY", "bigint", "integer", "boolean", _ => "text", "bytea");
 
-    public override string LimitPool(int idle) => $";Maximum Pool Size=1;Minimum Pool Size={idle}";
+    public override string IsStandby => "CASE WHEN pg_is_in_recovery() THEN 1 ELSE 0 END";
+
+    // PostgreSQL would plan for each range of numbers. Without knowing the stream, it may prefer to read the whole table.
+    public override string TuneSession => """
+        SELECT set_config(name, CASE name WHEN 'plan_cache_mode' THEN 'force_generic_plan' ELSE 'off' END, false)
+        FROM pg_settings WHERE name IN ('plan_cache_mode', 'enable_seqscan')
+        """;
 
     // Npgsql fails to set this option on a Unix socket.
-    public override string KeepAlive(DbConnection connection) =>
-        connection.DataSource.StartsWith("tcp://", StringComparison.Ordinal) ? $"Tcp Keepalive Time={KeepAliveSeconds};" : "";
+    public override string OwnDefaults(string given, Type driver)
+    {
+        var options = new DbConnectionStringBuilder { ConnectionString = given };
+        var hosts = options.TryGetValue("Host", out var host) || options.TryGetValue("Server", out host) ? $"{host}" : "";
+        return hosts.AsSpan().ContainsAny('/', '\\', '@') ? "" : $"Tcp Keepalive Time={KeepAliveSeconds};";
+    }
+
+    public override string Literal(bool value) => value ? "true" : "false";
 
     // Npgsql multiplexes only asynchronous statements, and refuses the others. The key is not added blindly, since a driver may drop it.
     public override string Adapt(string connectionString) => connectionString.Contains("Multiplexing", StringComparison.OrdinalIgnoreCase)
         ? $"{connectionString};Multiplexing=false"
         : connectionString;
 
-    // A proxy may send an update and a query to two servers. The server's defaults could make the updates of one row abort each other, or
-    // hide the warning of a cancelled commit. Behind a pooler, only a transaction's own settings last.
-    public override string UpdateAndSelect(string table, string change, string row, string query) => $"""
-        BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL client_min_messages = warning;
-        WITH updated AS (UPDATE {table} SET {change} WHERE {row} RETURNING 1) SELECT (SELECT COUNT(*) FROM updated), {query};
-        COMMIT
-        """;
+    // The server's default level could make the updates of one row abort each other.
+    public override string Transaction(string statements) => $"BEGIN ISOLATION LEVEL READ COMMITTED; {statements}; COMMIT";
+
+    /// <summary>Its text is the same for any number of rows.</summary>
+    public override Sql Insert(JournalNames table, EventRows rows)
+    {
+        var columns = rows.ColumnsOf(table);
+        if (_insert is not { } insert || !ReferenceEquals(insert.Item1, table))
+        {
+            _insert = insert = new(table, $"{InsertInto(table)} SELECT {CommonValues(table)}, * "
+                + $"FROM unnest({string.Join(", ", Columns[..columns.Length])}) WHERE (SELECT {ShowWarnings}) IS NOT NULL");
+        }
+
+        var parameters = new (string, object)[columns.Length + 1];
+        parameters[^1] = ("@created", DateTime.UtcNow.Ticks);
+        for (var i = 0; i < columns.Length; i++)
+            parameters[i] = (Columns[i], columns[i]);
+        return new Sql(insert.Item2, parameters) { IsFrequent = true };
+    }
+
+    // A proxy may send an update and a query to two servers.
+    public override string UpdateAndSelect(string table, string change, string row, string query) => Transaction(
+        "SET LOCAL client_min_messages = warning; "
+        + $"WITH updated AS (UPDATE {table} SET {change} WHERE {row} RETURNING 1) SELECT (SELECT COUNT(*) FROM updated), {query}");
+
+    // The plugin does not quote these names.
+    public override string UniqueConstraintOf(JournalNames table) => $"{table.Table}_uq".ToLowerInvariant();
+
+    public override string IndexOf(string columns) => base.IndexOf(columns).ToLowerInvariant();
 
     public override string FindAnyTable =>
         "SELECT 1 FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema') LIMIT 1";
@@ -58,14 +98,4 @@ internal sealed class PostgresDialect : PluginDialect
         Text(connection, $"SELECT relpersistence::text FROM pg_class WHERE oid = to_regclass({Literal(NameOf(table))})") is "u"
             ? $"is unlogged, so a crash of the server empties it. Change that: ALTER TABLE {NameOf(table)} SET LOGGED"
             : null;
-
-    // The uncommitted row of a paused process would block its successor's row.
-    public override string GuardedConnection(string connectionString)
-    {
-        var given = new DbConnectionStringBuilder { ConnectionString = connectionString }.TryGetValue("Options", out var options)
-            ? options : Environment.GetEnvironmentVariable("PGOPTIONS");
-        var guarded = new StringBuilder(connectionString);
-        DbConnectionStringBuilder.AppendKeyValuePair(guarded, "Options", $"{given} -c idle_in_transaction_session_timeout=10s".Trim());
-        return guarded.ToString();
-    }
 }

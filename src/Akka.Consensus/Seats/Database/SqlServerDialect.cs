@@ -4,7 +4,7 @@ namespace Akka.Consensus.Seats.Database;
 
 /// <summary>SQL Server and Azure SQL.</summary>
 /// <remarks>Only <c>.ci/long sqlserver</c> runs these statements, so list each one in SqlServerDialectSpec, which parses it.</remarks>
-internal sealed class SqlServerDialect : PluginDialect
+internal sealed class SqlServerDialect(string provider) : PluginDialect
 {
     public const string ReadUpdateability = "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))";
     public const string ReadDelayedDurability = $"SELECT delayed_durability_desc {OfThisDatabase}";
@@ -15,18 +15,33 @@ internal sealed class SqlServerDialect : PluginDialect
     // In Azure SQL Database, DB_ID() may differ from the id in sys.databases.
     private const string OfThisDatabase = "FROM sys.databases WHERE name = DB_NAME()";
 
+    private const string SetLevel = "SET IMPLICIT_TRANSACTIONS OFF; SET TRANSACTION ISOLATION LEVEL READ COMMITTED";
+
+    private static readonly string[] Both =
+        ["Microsoft.Data.SqlClient.SqlConnection, Microsoft.Data.SqlClient", "System.Data.SqlClient.SqlConnection, System.Data.SqlClient"];
+
+    public override string[] Drivers => provider.StartsWith("System.", StringComparison.Ordinal) ? Both[1..] : Both;
+
+    public override ColumnTypes Types => new("bigint IDENTITY PRIMARY KEY", "bigint", "int", "bit",
+        length => $"nvarchar({length})", "varbinary(max)") { Time = "datetime2" };
+
+    public override string Rollback => "IF @@TRANCOUNT > 0 ROLLBACK";
+
     // After a failed login, a pool would repeat the error for up to 60 s without trying, and so prolong an outage.
-    private const string NeverBlock = "PoolBlockingPeriod=NeverBlock";
-
-    // The driver sends its reset together with the next statement.
-    public override string VoterPool => $"{Application};Min Pool Size=0;{NeverBlock}";
-
-    public override string CheckSuffix => $";{NeverBlock}";
+    public override string Adapt(string connectionString) => $"{connectionString};PoolBlockingPeriod=NeverBlock";
 
     public override string Quote(string name) => $"[{name}]";
 
-    public override string UpdateAndSelect(string table, string change, string row, string query) =>
-        $"SET TRANSACTION ISOLATION LEVEL READ COMMITTED; {base.UpdateAndSelect(table, change, row, query)}";
+    // Without XACT_ABORT, the statements after a failed one would run and commit.
+    public override string Transaction(string statements) => $"{SetLevel}; SET XACT_ABORT ON; BEGIN TRANSACTION; {statements}; COMMIT";
+
+    public override string Read(string query) => $"{SetLevel}; {query}";
+
+    public override object SnapshotTime(DateTime time) => time;
+
+    public override string UniqueConstraintOf(JournalNames table) => $"UQ_{table.Table}";
+
+    public override string IndexOf(string columns) => $"IX_{columns}";
 
     public override string FindAnyTable => "SELECT TOP 1 1 FROM sys.tables WHERE is_ms_shipped = 0";
 

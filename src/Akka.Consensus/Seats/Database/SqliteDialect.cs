@@ -5,17 +5,27 @@ namespace Akka.Consensus.Seats.Database;
 /// <summary>SQLite, through Microsoft.Data.Sqlite.</summary>
 internal sealed class SqliteDialect : PluginDialect
 {
+    public const string Provider = "SQLite.MS";
+
     private const long SynchronousFull = 2;
 
-    // The driver has a pool for each spelling of a connection string.
-    public override string VoterPool => "";
+    public override string[] Drivers => ["Microsoft.Data.Sqlite.SqliteConnection, Microsoft.Data.Sqlite"];
+
+    public override ColumnTypes Types =>
+        new("INTEGER NOT NULL PRIMARY KEY AUTOINCREMENT", "INTEGER", "INTEGER", "Bit", length => $"NVarChar({length})", "VarBinary");
+
+    // The driver waits 150 ms before it tries a busy file again. SQLite itself begins with 1 ms.
+    public override string TuneSession => "PRAGMA busy_timeout = 1000";
+
+    public override string OwnSuffix(Type driver) => "";
 
     // A pooled connection would keep the file open.
-    public override string CheckSuffix => ";Pooling=false";
+    public override string Adapt(string connectionString) => $"{connectionString};Pooling=false";
 
-    public override string LimitPool(int idle) => "";
+    // SQLite takes an unknown name in double quotes for a text, which would look like a damaged row.
+    public override string Quote(string name) => $"`{name}`";
 
-    public override string NamePool(int pool) => "";
+    public override string Transaction(string statements) => $"BEGIN IMMEDIATE; {statements}; COMMIT";
 
     // SQLite has no schemas, and linq2db ignores the name.
     public override string NameOf(JournalNames table) => Quote(table.Table);

@@ -4,22 +4,19 @@ using Akka.Consensus.Journal;
 
 namespace Akka.Consensus.Seats.Database;
 
-/// <summary>Executes the statements of the core's procedures on the plugins, and blocks the calling thread. Thread-safe.</summary>
-/// <param name="events">The journal plugin.</param>
-/// <param name="snapshots">The snapshot plugin.</param>
-/// <param name="format">Limits new payloads.</param>
-internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snapshots, PluginFormat format)
+/// <summary>Executes the statements of the core's procedures, and blocks the calling thread. Thread-safe.</summary>
+/// <param name="journal">The journal table.</param>
+/// <param name="snapshots">The snapshot table.</param>
+internal sealed class StatementRunner(SeatRows journal, SeatRows snapshots)
 {
-    private const int PageSize = 256;
-
     /// <summary>Guards the core, which the runners of one process share. It is never held during a statement.</summary>
     public Lock Gate { get; init; } = new();
 
     /// <summary>Called under the gate whenever the core may have changed.</summary>
     public Action Changed { get; init; } = () => { };
 
-    /// <summary>Executes the statements that the plugins cannot express.</summary>
-    public required Action<Statement> ExecuteDirectly { get; init; }
+    /// <summary>Executes the statements about the journal table as a whole.</summary>
+    public required Action<Statement> Inspect { get; init; }
 
     /// <summary>Is guarded by the gate. Null unless a single thread uses this runner.</summary>
     public StallWatch? Stalls { get; init; }
@@ -77,7 +74,7 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
         }
     }
 
-    private Exception? Send(Statement statement)
+    private IOException? Send(Statement statement)
     {
         try
         {
@@ -87,7 +84,7 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
                 Interceptor.Intercept(statement, Execute);
             return null;
         }
-        catch (Exception failure) when (failure is IOException or TimeoutException)
+        catch (IOException failure)
         {
             statement.Failure = failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ') + ".";
             return failure;
@@ -98,31 +95,32 @@ internal sealed class StatementRunner(PluginEvents events, PluginSnapshots snaps
     {
         switch (statement)
         {
+            case InsertRows insert:
+                journal.Insert(insert);
+                break;
+            case CheckRows check:
+                (check is CheckSnapshots ? snapshots : journal).Check(check);
+                break;
             case ReadHighest highest:
-                highest.Number = events.Highest(highest.Stream);
+                highest.Number = journal.Highest(highest.Stream);
                 break;
             case ReadRow read:
-                var rows = events.Read(read.Stream, read.Number, read.Number, max: 1);
-                read.Row = rows is [var row] ? PluginFormat.BytesOf(row.Payload) : null;
+                read.Row = journal.Read(read.Stream, read.Number);
                 break;
-            case ReadRows page:
-                page.Rows = events.Read(page.Stream, page.First, long.MaxValue, PageSize)
-                    .ConvertAll(found => new Row(page.Stream, found.SequenceNr, PluginFormat.BytesOf(found.Payload)));
-                break;
-            case InsertRows { Batch: var batch }:
-                events.Write(batch.Stream, batch.Rows.Select((bytes, i) => (batch.First + i, format.PayloadOf(bytes))));
+            case ReadRows read:
+                read.Rows = journal.Read(read.Stream, read.First, long.MaxValue);
                 break;
             case DeleteRows delete:
-                events.Delete(delete.Stream, delete.UpTo);
+                journal.Trim(delete);
                 break;
             case StoreSnapshot store:
-                snapshots.Write(store.Stream, store.Number, store.Content);
+                snapshots.Store(store);
                 break;
             case DeleteOlderSnapshots older:
-                snapshots.DeleteBelow(older.Stream, older.Number);
+                snapshots.Delete(older);
                 break;
             default:
-                ExecuteDirectly(statement);
+                Inspect(statement);
                 break;
         }
     }

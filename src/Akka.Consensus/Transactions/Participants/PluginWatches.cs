@@ -28,11 +28,15 @@ internal sealed record PluginWatches(DatabaseWatch? Journal, DatabaseWatch? Snap
         var plugins = Persistence.Persistence.Instance.Apply(system);
         var journal = DatabaseOf(system, plugins.JournalFor(actor.JournalPluginId), PluginSections.JournalClass);
         var snapshots = DatabaseOf(system, plugins.SnapshotStoreFor(actor.SnapshotPluginId), PluginSections.SnapshotsClass);
-        var isSeparate = snapshots is not null && journal?.SharesDatabase(snapshots) != true;
+        var isSeparate = snapshots is not null && journal?.Connector.SharesDatabase(snapshots.Connector) != true;
         return new(Watch(journal, isJournal: true), Watch(isSeparate ? snapshots : null, isJournal: false));
 
         DatabaseWatch? Watch(PluginDatabase? database, bool isJournal) =>
-            database is null ? null : new PluginWatch(system, database, isJournal) { Degrades = isJournal, IsServer = database.IsServer };
+            database is null ? null : new PluginWatch(system, database, isJournal)
+            {
+                Degrades = isJournal,
+                IsServer = database.Connector.Dialect is not SqliteDialect,
+            };
     }
 
     private static PluginDatabase? DatabaseOf(ActorSystem system, IActorRef plugin, string type)
@@ -41,15 +45,9 @@ internal sealed record PluginWatches(DatabaseWatch? Journal, DatabaseWatch? Snap
         if (AkkaJournal.SectionOf(plugin, type) is not { } section
             || ParticipantChecks.IsSqliteInMemory(section.GetString("connection-string")))
             return null;
-        try
-        {
-            var database = PluginDatabase.Of(section, system.Settings.Setup, Consensus.Get(system).Settings.Journal.AssumeDurable);
-            return database.IsKnown ? database : null;
-        }
-        catch (ConsensusConfigurationException)
-        {
-            return null; // participants also work with a plugin that is too old for voters
-        }
+        var database = PluginDatabase.Of(section, isJournal: type == PluginSections.JournalClass, system.Settings.Setup,
+            Consensus.Get(system).Settings.Journal.AssumeDurable);
+        return database.IsKnown ? database : null;
     }
 
     private sealed class Known : ConcurrentDictionary<(string? Journal, string? Snapshots), Lazy<PluginWatches>>, IExtension;

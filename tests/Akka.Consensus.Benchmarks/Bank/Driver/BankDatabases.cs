@@ -33,7 +33,7 @@ internal sealed class PostgresDatabase(string settings) : IBankDatabase
 
 internal sealed class MariaDatabase(MariaDbServer server) : IBankDatabase
 {
-    public string Connection { get; } = $"{server.CreateDatabase()};Maximum Pool Size=16";
+    public string Connection { get; } = $"{server.CreateDatabaseWithTables()};Maximum Pool Size=16";
 
     public static async Task<IBankDatabase> StartAsync()
     {

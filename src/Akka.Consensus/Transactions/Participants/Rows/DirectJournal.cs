@@ -56,18 +56,11 @@ internal sealed class DirectJournal
     {
         if (AkkaJournal.SectionOf(actor.Journal, PluginSections.JournalClass) is not { } section || system.Settings.SerializeAllMessages)
             return null;
-        try
-        {
-            var connector = new PluginConnector(section, system.Settings.Setup);
-            if (!RowStatement.Supports(connector) || !Workaround.DirectRows.IsOn(system))
-                return null;
-            var adapters = Persistence.Persistence.Instance.Apply(system).AdaptersFor(actor.JournalPluginId);
-            return new(system, actor.Journal, new(system, connector.Settings, adapters), new(connector, system.ConsensusLog()));
-        }
-        catch (ConsensusConfigurationException)
-        {
-            return null; // participants also work with a plugin that is too old for voters
-        }
+        var connector = new PluginConnector(section, isJournal: true, system.Settings.Setup);
+        if (!RowStatement.Supports(connector) || !Workaround.DirectRows.IsOn(system))
+            return null;
+        var adapters = Persistence.Persistence.Instance.Apply(system).AdaptersFor(actor.JournalPluginId);
+        return new(system, actor.Journal, new(system, connector, adapters), new(connector, system.ConsensusLog()));
     }
 
     private async ValueTask FlushAsync()
@@ -108,8 +101,8 @@ internal sealed class DirectJournal
 
     private async Task WriteAsync(List<Request> writes)
     {
-        var (sql, values) = _statement.For([.. writes.SelectMany(write => write.Rows!)]);
-        var isStored = _connection.TryOpen() ? await _connection.TryCommitAsync(sql, values).ConfigureAwait(false) : null;
+        var sql = _statement.For([.. writes.SelectMany(write => write.Rows!)]);
+        var isStored = _connection.TryOpen() ? await _connection.TryCommitAsync(sql).ConfigureAwait(false) : null;
         if (isStored == false && writes.Count > 1)
         {
             // Usually this is a former instance's row. The plugin would batch the writes again, and fail the other actors with it.

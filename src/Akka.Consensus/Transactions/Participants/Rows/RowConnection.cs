@@ -27,18 +27,13 @@ internal sealed class RowConnection(PluginConnector connector, ILoggingAdapter l
 
     /// <summary>Runs a statement as one transaction. Call it only after <see cref="TryOpen"/> has returned true.</summary>
     /// <returns>True for a commit; false if the server has refused a row, and stored none; null if the outcome is unknown.</returns>
-    public async Task<bool?> TryCommitAsync(string sql, object[] values)
+    public async Task<bool?> TryCommitAsync(Sql sql)
     {
         try
         {
-            var (timed, commits, prepares) = await _link!.ConfigureAwait(false);
-            await timed.RunAsync(TimedConnection.LimitOf(_seconds), connection => commits.CommitAsync(async () =>
-            {
-                using var command = connection.CommandOf(_seconds, sql, values);
-                if (prepares)
-                    await command.PrepareAsync().ConfigureAwait(false);
-                await command.ExecuteNonQueryAsync().ConfigureAwait(false);
-            })).ConfigureAwait(false);
+            var (timed, session) = await _link!.ConfigureAwait(false);
+            await timed.Start(connection => session.ExecuteAsync(connection, sql with { Seconds = _seconds }, []))
+                .WaitAsync(TimedConnection.LimitOf(_seconds)).ConfigureAwait(false);
             _pauseSeconds = 0;
             return true;
         }
@@ -78,12 +73,11 @@ internal sealed class RowConnection(PluginConnector connector, ILoggingAdapter l
     private Link Open()
     {
         // A connection that is kept must not take the only one of the application's pool.
-        var dialect = new PostgresDialect();
-        var unpooled = $"{dialect.Adapt(connector.ConnectionString!)};Pooling=false";
-        var timed = connector.Open(connector.Use(connector.Open(unpooled), dialect.KeepAlive) + unpooled);
+        var timed = connector.Open(isOwn: true);
         try
         {
-            return timed.Run(TimedConnection.LimitOf(_seconds), open => new Link(timed, new CommitWatch(open), open.CanPrepare(_seconds)));
+            return timed.Run(TimedConnection.LimitOf(_seconds),
+                open => new Link(timed, new SqlSession(open, connector.Dialect, isKept: true, isOwn: false)));
         }
         catch
         {
@@ -92,5 +86,5 @@ internal sealed class RowConnection(PluginConnector connector, ILoggingAdapter l
         }
     }
 
-    private sealed record Link(TimedConnection Connection, CommitWatch Commits, bool Prepares);
+    private sealed record Link(TimedConnection Connection, SqlSession Session);
 }
