@@ -67,7 +67,7 @@ internal sealed class HostSeat
             system.ConsensusLog().Info("This process generates an OpenAPI document, so it starts without a seat, and gets no lock. {0}",
                 _omission);
         }
-        else if (Consensus.Get(system).Setup is SeatSetup { Keeper.Plugins.FoundEmptyDatabase: true } && UsesEntityFramework(system))
+        else if (Consensus.Get(system).Setup is SeatSetup { Keeper.Database.Journal.WasEmpty: true } && UsesEntityFramework(system))
         {
             system.ConsensusLog().Warning("The database was empty, and now has the tables of Akka.Persistence. EF Core's EnsureCreated "
                 + "creates nothing in a database that has a table. If you use it on this database, drop the database, and "

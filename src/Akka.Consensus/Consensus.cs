@@ -26,7 +26,7 @@ public sealed class Consensus : IExtension
     internal Consensus(ExtendedActorSystem system)
     {
         system.Settings.InjectTopLevelFallback(DefaultConfig());
-        system.Settings.InjectTopLevelFallback(SqlPluginDefaults.For(system.Settings.Config));
+        system.Settings.InjectTopLevelFallback(Transactions.SqlPluginDefaults.For(system.Settings.Config));
         Settings = ConsensusSettings.Create(system.Settings.Config);
         ConfigLog.Write(system);
         HostCheck.Run(system);

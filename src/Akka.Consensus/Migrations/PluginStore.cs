@@ -43,7 +43,7 @@ internal sealed class PluginStore : IFormerStore
     public FormerContent Claim(bool hadRows)
     {
         // Only a known kind of database can be searched. Without the owner's file, its tables need not even exist.
-        var hasGroup = _database.IsKnown && PluginGroup.Exists(_database, _settings.Group, countsSeats: true);
+        var hasGroup = _database.IsKnown && _database.HasGroup(_settings.Group, countsSeats: true);
         if (!File.Exists(OwnerPath))
         {
             return _database.IsKnown && _database.HasRows(Prefix)
@@ -75,7 +75,7 @@ internal sealed class PluginStore : IFormerStore
                 ? PieceRange.Join(BytesOf(latest.Snapshot), number => _reader.SnapshotPiece(learner, number))
                 : null;
         }
-        catch (IOException failure) when (JournalFailures.FindDamage(failure, PluginChecks.IsDamage) is not null)
+        catch (IOException failure) when (JournalFailures.FindDamage(failure, DatabaseErrors.IsDamage) is not null)
         {
             // The node fetches another one, if it needs one.
             return null;

@@ -18,7 +18,7 @@ internal sealed class DurabilityWatch(KeeperThread keeper, ILoggingAdapter log)
         string? logged = null;
         do
         {
-            var risk = keeper.Plugins.LossRisk;
+            var risk = keeper.Database.LossRisk;
             if (risk is not null && risk != logged)
                 log.Warning("{0}", risk);
             logged = risk;
@@ -33,7 +33,7 @@ internal sealed class DurabilityWatch(KeeperThread keeper, ILoggingAdapter log)
             return false;
         try
         {
-            keeper.Plugins.InspectAgain();
+            keeper.Database.InspectAgain();
         }
         catch (IOException)
         {

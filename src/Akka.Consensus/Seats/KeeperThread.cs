@@ -34,31 +34,31 @@ internal sealed class KeeperThread
     private volatile bool _isReleasing;
 
     /// <summary>Begins to choose a seat.</summary>
-    /// <param name="plugins">Prepared plugins. They are disposed with the release.</param>
+    /// <param name="database">Prepared plugins. They are disposed with the release.</param>
     /// <param name="settings">The times.</param>
     /// <param name="dataDirectory">The configured data directory.</param>
     /// <param name="group">The group's name.</param>
-    public KeeperThread(SeatPlugins plugins, SeatSettings settings, string dataDirectory, string group)
-        : this(plugins, settings, dataDirectory, group, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1)
+    public KeeperThread(SeatDatabase database, SeatSettings settings, string dataDirectory, string group)
+        : this(database, settings, dataDirectory, group, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1)
     {
     }
 
-    private KeeperThread(SeatPlugins plugins, SeatSettings settings, string dataDirectory, string group, long process)
-        : this(plugins, settings, new ProcessFiles(dataDirectory, group, process), new SeatKeeper(SeatHolder.Create(process, settings)))
+    private KeeperThread(SeatDatabase database, SeatSettings settings, string dataDirectory, string group, long process)
+        : this(database, settings, new ProcessFiles(dataDirectory, group, process), new SeatKeeper(SeatHolder.Create(process, settings)))
     {
     }
 
-    private KeeperThread(SeatPlugins plugins, SeatSettings settings, ProcessFiles files, SeatKeeper keeper, KeeperThread? owner = null)
+    private KeeperThread(SeatDatabase database, SeatSettings settings, ProcessFiles files, SeatKeeper keeper, KeeperThread? owner = null)
     {
-        (Plugins, _settings, _files, _keeper, _holder) = (plugins, settings, files, keeper, keeper.Holder);
+        (Database, _settings, _files, _keeper, _holder) = (database, settings, files, keeper, keeper.Holder);
 
         // The owner's core decides on the loan, so both use one lock.
         (_gate, _isBorrowed, Journal) = (owner?._gate ?? new Lock(), owner is not null, new SeatJournal(_holder, settings.Commits));
-        (_events, _rewrites, Snapshots) = (plugins.OpenSeats(), plugins.OpenSnapshots(), plugins.OpenSnapshots());
+        (_events, _rewrites, Snapshots) = (database.OpenSeats(), database.OpenSnapshots(), database.OpenSnapshots());
         _events.Thread.Post(Run);
     }
 
-    public SeatPlugins Plugins { get; }
+    public SeatDatabase Database { get; }
 
     public SeatRows Snapshots { get; }
 
@@ -114,7 +114,7 @@ internal sealed class KeeperThread
         foreach (var returned in _borrowed.Keys.Except(holder.Loans.Current).ToList())
             _borrowed.Remove(returned);
         return holder.Loans.Current.Except(_borrowed.Keys).ToList()
-            .ConvertAll(loan => (loan, _borrowed[loan] = new KeeperThread(Plugins, _settings, _files, loan.Keeper, owner: this)));
+            .ConvertAll(loan => (loan, _borrowed[loan] = new KeeperThread(Database, _settings, _files, loan.Keeper, owner: this)));
     });
 
     /// <summary>The node's status has changed in a way that other processes should learn immediately.</summary>
@@ -145,7 +145,7 @@ internal sealed class KeeperThread
         var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted && !_isBorrowed;
         if (stillHasSeat && !isReleased)
         {
-            SeatPlugins.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to "
+            SeatDatabase.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to "
                 + $"wait {Opened.Result.Wait.TotalSeconds:0} s for that seat.");
         }
     }
@@ -156,8 +156,8 @@ internal sealed class KeeperThread
             Gate = _gate,
             Changed = Publish,
             Stalls = stalls,
-            Inspect = Plugins.Inspect,
-            Interceptor = Plugins.Interceptor,
+            Inspect = Database.Inspect,
+            Interceptor = Database.Interceptor,
         };
 
     private void Run()
@@ -178,7 +178,7 @@ internal sealed class KeeperThread
             _rewrites.Thread.Close();
             Snapshots.Thread.Close();
             if (!_isBorrowed)
-                Plugins.Dispose();
+                Database.Dispose();
         });
     }
 

@@ -46,7 +46,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         }
 
         if (!Peers.Identity.Membership.IsVoter(consensus.Settings.NodeId) && keeper.Read(holder => holder.Loans.Current.Count == 0))
-            keeper.Plugins.CloseIdleConnections();
+            keeper.Database.CloseIdleConnections();
         LogLoss(keeper.RecordedLoss);
         var wasFailing = _failure.IsReported;
         if (_failure.IsDue(Clock.Now, failure is not null, FailurePatience))
@@ -62,7 +62,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         }
 
         if (failure is null)
-            Peers.Database.NoteResponse(_loss ?? keeper.Plugins.LossRisk);
+            Peers.Database.NoteResponse(_loss ?? keeper.Database.LossRisk);
 
         if (wait is null)
         {

@@ -24,7 +24,7 @@ internal static class SeatOpening
         _ = Task.Run(new LoneOutageCheck(system, consensus, keeper).RunAsync);
         new DurabilityWatch(keeper, log).Start();
         CreateFolder(settings.DataDirectory);
-        foreach (var warning in keeper.Plugins.Warnings)
+        foreach (var warning in keeper.Database.Warnings)
             log.Warning("{0}", warning);
         if (seat.Generation > 0)
             store.DeleteFormerSnapshots(roles, log);

@@ -41,7 +41,7 @@ internal sealed class SeatSnapshotTable(KeeperThread keeper, Seat seat, Statemen
             stored = latest.Value.Content;
             content = PieceRange.Join(stored, number => Piece(stream, number));
         }
-        catch (IOException failure) when (JournalFailures.FindDamage(failure, PluginChecks.IsDamage) is { } damage)
+        catch (IOException failure) when (JournalFailures.FindDamage(failure, DatabaseErrors.IsDamage) is { } damage)
         {
             return Skip(damage, log);
         }

@@ -9,7 +9,7 @@ using Akka.Consensus.Seats.Database;
 namespace Akka.Consensus.Seats;
 
 /// <summary>Chooses this process's seat before its ActorSystem exists, because the node's id is one of its cluster roles.</summary>
-internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins, OwnSeat seat, Func<bool>? waitsForDatabase)
+internal sealed class SeatStart(ConsensusSettings settings, SeatDatabase database, OwnSeat seat, Func<bool>? waitsForDatabase)
 {
     private const string CreationOrder = "No hosted service starts while this process waits. If the application creates its database, "
         + "it must do that before the host starts, between Build() and Run().";
@@ -25,7 +25,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     /// <summary>Blocks until the id is known, usually for a second or two.</summary>
     /// <param name="settings">The settings in <paramref name="config"/>.</param>
     /// <param name="config">The ActorSystem's configuration, with the library's defaults.</param>
-    /// <param name="setup">May contain the plugins' <c>DataOptions</c>.</param>
+    /// <param name="setup">May contain a data source, or the plugins' <c>DataOptions</c>.</param>
     /// <param name="waitsForDatabase">Whether to try again if the database cannot be used; null for yes.</param>
     /// <param name="seat">Null except in specs.</param>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
@@ -36,15 +36,13 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     {
         if (settings.Name.Length > 0 || settings.NodeId.Value.Length > 0)
             throw SeatSetup.HasOwnName();
-        var plugins = new SeatPlugins(config, setup, settings.Journal, settings.Group);
-        var untested = PluginChecks.WarnOfUntested(config, setup, settings.Journal);
+        var database = new SeatDatabase(config, setup, settings.Journal, settings.Group);
 
         // Linux drops a signal that process 1 of a container does not handle, so that process has to exit by itself.
         seat ??= new OwnSeat(Environment.ProcessId == 1 ? Environment.Exit : null);
-        seat.Warnings.AddRange(untested);
 
         // A connection attempt cannot be cancelled, and may take longer than the process has to stop.
-        var choice = Task.Factory.StartNew(new SeatStart(settings, plugins, seat, waitsForDatabase).Choose, CancellationToken.None,
+        var choice = Task.Factory.StartNew(new SeatStart(settings, database, seat, waitsForDatabase).Choose, CancellationToken.None,
             TaskCreationOptions.LongRunning, TaskScheduler.Default);
         Task.WaitAny(choice, seat.Disposed);
         if (seat.UnlessOver(() => choice.IsFaulted))
@@ -66,7 +64,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
                 LogStream = RoleActor.PersistenceOf(settings.Group, Role.Acceptor).Id,
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
-            keeper = seat.Keep(() => new KeeperThread(plugins, times, settings.DataDirectory, settings.Group));
+            keeper = seat.Keep(() => new KeeperThread(database, times, settings.DataDirectory, settings.Group));
             while (!seat.IsOver && Task.WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
             seat.Warnings.AddRange(_reports.Summary);
@@ -78,7 +76,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
         finally
         {
             if (keeper is null)
-                plugins.Dispose();
+                database.Dispose();
         }
     }
 
@@ -86,12 +84,12 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     {
         try
         {
-            plugins.Prepare();
+            database.Prepare();
             if (settings.Seats.RestoreFrom.Length == 0)
                 RefuseSecondGroup();
             return null;
         }
-        catch (Exception failure) when (failure is IOException or TimeoutException)
+        catch (IOException failure)
         {
             return DatabaseErrors.IsMissingDatabase(failure) ? $"{failure.Message} {CreationOrder}" : failure.Message;
         }
@@ -100,11 +98,11 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
     /// <summary>A new group would silently lack the state of the one that this application has had.</summary>
     private void RefuseSecondGroup()
     {
-        if (plugins.Database.HasRows($"{PluginDatabase.Prefix}{settings.Group}/{SeatTable.Stream}"))
+        if (database.Journal.HasRows($"{PluginDatabase.Prefix}{settings.Group}/{SeatTable.Stream}"))
             return;
         var found = File.Exists(Path.Combine(settings.DataDirectory, HighWaterMark.FileName))
             ? $"The data directory '{Path.GetFullPath(settings.DataDirectory)}' has the journal of a node"
-            : PluginGroup.Exists(plugins.Database, settings.Group) ? $"The database has the group '{settings.Group}'" : null;
+            : database.Journal.HasGroup(settings.Group) ? $"The database has the group '{settings.Group}'" : null;
         if (found is not null)
         {
             throw new JournalException($"{found} without seats. To move that group in, take a backup, stop all its nodes, and set "
@@ -118,6 +116,6 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatPlugins plugins,
         if (elapsed > Limit)
             throw new JournalException($"This process has found no seat in {Limit.TotalSeconds:0} s. {problem}");
         if (_reports.TryReport(elapsed, problem, isFailure))
-            SeatPlugins.Warn($"This process has no seat yet, and keeps trying for {(Limit - elapsed).TotalSeconds:0} s. {problem}");
+            SeatDatabase.Warn($"This process has no seat yet, and keeps trying for {(Limit - elapsed).TotalSeconds:0} s. {problem}");
     }
 }

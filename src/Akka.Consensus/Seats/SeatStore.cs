@@ -18,14 +18,14 @@ internal sealed class SeatStore : IJournalStore
     public SeatStore(KeeperThread keeper)
     {
         (Keeper, _seat) = (keeper, keeper.Chosen.Result);
-        var events = keeper.Plugins.OpenJournal();
+        var events = keeper.Database.OpenJournal();
         _runner = keeper.RunnerFor(events);
         _table = new SeatJournalTable(events, keeper, _seat);
     }
 
     public KeeperThread Keeper { get; }
 
-    public string Name => $"{_seat.Name} in {Keeper.Plugins.Name}";
+    public string Name => $"{_seat.Name} in {Keeper.Database.Name}";
 
     /// <summary>Only in memory. A file would refuse a restored database, and would miss what other hosts have written.</summary>
     public HighWaterMark Mark { get; } = HighWaterMark.InMemory();
@@ -33,7 +33,7 @@ internal sealed class SeatStore : IJournalStore
     /// <summary>Includes a loss of rows only if it was not repaired.</summary>
     public string? Problem => _table.Problem ?? Keeper.Problem
         ?? (Keeper.Read(holder => holder.View.Table.Loss) is { RolledBackIn: > 0 } ? Keeper.RecordedLoss : null)
-        ?? Keeper.Plugins.LossRisk;
+        ?? Keeper.Database.LossRisk;
 
     /// <summary>Is disposed with this store; null for a borrowed seat, which its node releases.</summary>
     public OwnSeat? Claimed { private get; init; }
@@ -53,7 +53,7 @@ internal sealed class SeatStore : IJournalStore
             foreach (var id in StreamsOf(persistenceIds))
                 Keeper.Snapshots.Delete(new DeleteOlderSnapshots(_seat.Prefix + id, _seat.SnapshotBase));
         }
-        catch (Exception failure) when (failure is IOException or TimeoutException or ObjectDisposedException)
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
             log.Info("The snapshots of the former node of {0} are deleted later: {1}", _seat.Name, failure.Message);
         }
@@ -91,7 +91,7 @@ internal sealed class SeatStore : IJournalStore
 
     public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SeatSnapshotTable(Keeper, _seat, _runner, system);
 
-    public bool IsDamage(Exception failure) => PluginChecks.IsDamage(failure);
+    public bool IsDamage(Exception failure) => DatabaseErrors.IsDamage(failure);
 
     public void Dispose()
     {

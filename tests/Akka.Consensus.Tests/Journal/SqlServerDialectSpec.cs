@@ -1,7 +1,5 @@
-using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
-using Akka.Consensus.Journal;
 using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Tests.Seats;
 using Microsoft.Data.Sqlite;
@@ -85,20 +83,17 @@ public sealed class SqlServerDialectSpec
         Assert.Contains("PoolBlockingPeriod=NeverBlock", Dialect.Adapt("Server=db").Split(';'));
 
     [Theory]
-    [InlineData("SqlServer", "SqlServer", 1)]
-    [InlineData("SqlServer.2019", "PostgreSQL", 1)]
-    [InlineData("PostgreSQL", "Microsoft.Data.SqlClient", 1)]
-    [InlineData("PostgreSQL", "SQLite.MS", 0)]
-    public void A_start_should_warn_once_that_SQL_Server_is_untested(string journal, string snapshots, int count)
+    [InlineData("SqlServer", "SqlServer", true)]
+    [InlineData("SqlServer.2019", "PostgreSQL", true)]
+    [InlineData("PostgreSQL", "Microsoft.Data.SqlClient", true)]
+    [InlineData("PostgreSQL", "SQLite.MS", false)]
+    public void A_start_should_warn_that_SQL_Server_is_untested(string journal, string snapshots, bool warns)
     {
         var config = ConfigurationFactory.ParseString($"akka.persistence.snapshot-store.sql.provider-name = {Quoted(snapshots)}")
             .WithFallback(SqlPlugins.For(journal, "unused"));
-        var settings = JournalSettings.Create(Consensus.DefaultConfig().GetConfig("akka.consensus"));
+        using var database = SeatStartSpec.DatabaseOf(config);
 
-        var warnings = PluginChecks.WarnOfUntested(config, ActorSystemSetup.Empty, settings).ToList();
-
-        Assert.Equal(count, warnings.Count);
-        Assert.All(warnings, warning => Assert.Contains(".ci/long sqlserver", warning, StringComparison.Ordinal));
+        Assert.Equal(warns, database.UntestedWarning?.Contains(".ci/long sqlserver", StringComparison.Ordinal) == true);
     }
 
     private static IEnumerable<string> ErrorsOf(string statement)

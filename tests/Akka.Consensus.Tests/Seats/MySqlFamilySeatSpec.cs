@@ -51,9 +51,9 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
     [Fact]
     public void A_missing_database_should_be_recognized()
     {
-        using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For(Provider, $"{Connection};Database=missing"));
+        using var database = SeatStartSpec.DatabaseOf(SqlPlugins.For(Provider, $"{Connection};Database=missing"));
 
-        Assert.True(DatabaseErrors.IsMissingDatabase(Assert.Throws<IOException>(plugins.Prepare)));
+        Assert.True(DatabaseErrors.IsMissingDatabase(Assert.Throws<IOException>(database.Prepare)));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public abstract class MySqlFamilySeatSpec(MySqlFamilyServer server) : SeatSpec
         await ShortenAsync("message TINYBLOB NOT NULL", "snapshot BLOB");
         var replica = await StartAsync();
         await replica.TokenAsync();
-        var events = replica.Keeper.Plugins.OpenJournal();
+        var events = replica.Keeper.Database.OpenJournal();
         var insert = new Core.Seats.InsertRows(new Core.Seats.RowBatch("whole", 1, [new byte[256]]));
 
         replica.Keeper.RunnerFor(events).Run([insert]);

@@ -107,7 +107,7 @@ public sealed class PostgresStatementSpec(PostgresServer server) : StatementSpec
 
         Assert.Throws<PostgresException>(() => Execute("CREATE UNIQUE INDEX CONCURRENTLY ON journal (persistence_id, sequence_number)"));
 
-        Assert.Throws<JournalException>(seat.Plugins.Database.RequireTable);
+        Assert.Throws<JournalException>(seat.Database.Journal.RequireTable);
     }
 
     [Fact]
@@ -161,9 +161,9 @@ public sealed class PostgresStatementSpec(PostgresServer server) : StatementSpec
         var unsafeDatabase = server.CreateDatabase();
         Execute($"ALTER DATABASE {unsafeDatabase} SET synchronous_commit = off");
         Config changed = $"akka.persistence.{plugin}.sql.connection-string = {Quoted(server.ConnectionTo(unsafeDatabase))}";
-        using var plugins = SeatStartSpec.PluginsOf(changed.WithFallback(Application));
+        using var database = SeatStartSpec.DatabaseOf(changed.WithFallback(Application));
 
-        Assert.Contains("synchronous_commit", Assert.Throws<JournalException>(plugins.Prepare).Message, StringComparison.Ordinal);
+        Assert.Contains("synchronous_commit", Assert.Throws<JournalException>(database.Prepare).Message, StringComparison.Ordinal);
     }
 
     protected override object? Execute(string sql) => server.Execute(_database, sql);

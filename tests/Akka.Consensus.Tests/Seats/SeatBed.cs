@@ -50,7 +50,7 @@ public abstract class SeatBed : TestBed
     }
 
     private protected static void Insert(Replica replica, string stream, long number, byte[] row) =>
-        replica.Keeper.Plugins.OpenSeats().Insert(new(new(stream, number, [row])));
+        replica.Keeper.Database.OpenSeats().Insert(new(new(stream, number, [row])));
 
     /// <summary>Waits until a holder has repaired something, without waiting for its next regular count of all rows.</summary>
     private protected static Task UntilRepairedAsync(Replica replica, Func<bool> hasRows) => UntilAsync(() =>

@@ -304,7 +304,7 @@ public sealed class SeatShellSpec : TestBed
     }
 
     private static void Insert(Replica replica, string stream, long number, byte[] row) =>
-        replica.Keeper.Plugins.OpenSeats().Insert(new(new(stream, number, [row])));
+        replica.Keeper.Database.OpenSeats().Insert(new(new(stream, number, [row])));
 
     private static void AssertSmall(ConcurrentQueue<long> steps)
     {

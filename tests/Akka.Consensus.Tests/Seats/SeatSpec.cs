@@ -36,11 +36,11 @@ public abstract class SeatSpec : TestBed
     {
         if (!isEmpty)
             Execute("CREATE TABLE dishes (id INTEGER)");
-        using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For(Provider, Connection));
+        using var database = SeatStartSpec.DatabaseOf(SqlPlugins.For(Provider, Connection));
 
-        plugins.Prepare();
+        database.Prepare();
 
-        Assert.Equal(isEmpty, plugins.FoundEmptyDatabase);
+        Assert.Equal(isEmpty, database.Journal.WasEmpty);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public abstract class SeatSpec : TestBed
         await replica.TokenAsync();
         var table = replica.Keeper.Read(holder => holder.View.Table);
         var taken = table.With(table.Seats[0].TakenBy(process: 2, TimeSpan.FromHours(1), table.Next + 10));
-        replica.Keeper.Plugins.OpenSeats().Insert(new(new(SeatTable.Stream, table.Next + 10, [taken.ToRow()])));
+        replica.Keeper.Database.OpenSeats().Insert(new(new(SeatTable.Stream, table.Next + 10, [taken.ToRow()])));
         var journal = JournalExtension.Get(replica.System);
 
         Assert.Throws<IOException>(() => journal.Journal.Write([new Persistence.Persistent(new StoredRow([1]), 1, "role")]));
@@ -312,7 +312,7 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
         await using var transaction = await other.BeginTransactionAsync();
         other.Query("UPDATE journal SET created = created + 1 WHERE persistence_id LIKE '%#seats' AND sequence_number = 1");
 
-        var update = Task.Run(() => replica.Keeper.Plugins.OpenSeats().Check(check));
+        var update = Task.Run(() => replica.Keeper.Database.OpenSeats().Check(check));
         await UntilAsync(() =>
             Execute($"SELECT count(*) FROM pg_stat_activity WHERE datname = '{_database}' AND wait_event_type = 'Lock'") is 1L);
         await transaction.CommitAsync();

@@ -21,15 +21,15 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     {
         var user = $"{_database}_user";
         server.Execute(_database, $"CREATE USER {user}; REVOKE CREATE ON SCHEMA public FROM PUBLIC");
-        using var plugins = PluginsOf(SqlPlugins.For("PostgreSQL", $"{Connection};Username={user}"));
+        using var database = DatabaseOf(SqlPlugins.For("PostgreSQL", $"{Connection};Username={user}"));
 
-        Assert.Contains("permission denied for schema", Assert.Throws<IOException>(plugins.Prepare).Message, StringComparison.Ordinal);
+        Assert.Contains("permission denied for schema", Assert.Throws<IOException>(database.Prepare).Message, StringComparison.Ordinal);
 
         server.Execute(_database, $"GRANT CREATE ON SCHEMA public TO {user}");
-        plugins.Prepare();
+        database.Prepare();
 
         server.Execute(_database, $"REVOKE CREATE ON SCHEMA public FROM {user}; REVOKE SELECT ON snapshot FROM {user}");
-        Assert.Contains("denied for table snapshot", Assert.Throws<IOException>(plugins.Prepare).Message, StringComparison.Ordinal);
+        Assert.Contains("denied for table snapshot", Assert.Throws<IOException>(database.Prepare).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -40,9 +40,9 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
     public void A_missing_schema_or_table_should_be_named_as_worth_a_retry(string setting, string words)
     {
         Configuration.Config changed = $"akka.persistence.{setting}";
-        using var plugins = PluginsOf(changed.WithFallback(SqlPlugins.For("PostgreSQL", Connection)));
+        using var database = DatabaseOf(changed.WithFallback(SqlPlugins.For("PostgreSQL", Connection)));
 
-        Assert.Contains(words, Assert.Throws<IOException>(plugins.Prepare).Message, StringComparison.Ordinal);
+        Assert.Contains(words, Assert.Throws<IOException>(database.Prepare).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
         await replica.TokenAsync();
     }
 
-    internal static SeatPlugins PluginsOf(Configuration.Config config) =>
+    internal static SeatDatabase DatabaseOf(Configuration.Config config) =>
         new(config, ActorSystemSetup.Empty, new JournalSettings(JournalSettings.File, "", "", ""), "default");
 
     private Task<Replica> StartAsync(string provider, string option) =>

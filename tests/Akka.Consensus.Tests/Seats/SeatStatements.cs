@@ -17,13 +17,13 @@ internal sealed class SeatStatements : IDisposable
     {
         // Some specs begin with an asynchronous standby.
         var settings = new JournalSettings(JournalSettings.File, "", "", "") { AssumeDurable = true };
-        Plugins = new SeatPlugins(plugins, setup ?? ActorSystemSetup.Empty, settings, group);
-        Plugins.Prepare();
-        (Events, Snapshots) = (Plugins.OpenJournal(), Plugins.OpenSnapshots());
-        _runner = new StatementRunner(Events, Snapshots) { Inspect = Plugins.Inspect };
+        Database = new SeatDatabase(plugins, setup ?? ActorSystemSetup.Empty, settings, group);
+        Database.Prepare();
+        (Events, Snapshots) = (Database.OpenJournal(), Database.OpenSnapshots());
+        _runner = new StatementRunner(Events, Snapshots) { Inspect = Database.Inspect };
     }
 
-    public SeatPlugins Plugins { get; }
+    public SeatDatabase Database { get; }
 
     public SeatRows Events { get; }
 
@@ -59,6 +59,6 @@ internal sealed class SeatStatements : IDisposable
     {
         Events.Thread.Close();
         Snapshots.Thread.Close();
-        Plugins.Dispose();
+        Database.Dispose();
     }
 }

@@ -137,8 +137,8 @@ public sealed class SeatStopSpec : TestBed
     {
         using var silent = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         silent.Start();
-        using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For("PostgreSQL", $"Host={silent.LocalEndpoint};Timeout=0"));
-        var journal = plugins.OpenJournal();
+        using var database = SeatStartSpec.DatabaseOf(SqlPlugins.For("PostgreSQL", $"Host={silent.LocalEndpoint};Timeout=0"));
+        var journal = database.OpenJournal();
         var request = journal.Thread.RunAsync(() => journal.Highest("a"));
         using var connection = await silent.AcceptTcpClientAsync().WaitAsync(Patience);
 

@@ -44,8 +44,8 @@ public abstract class SilentConnectionSpec(int port) : TestBed
 
     private long KeepAliveWith(string option)
     {
-        using var plugins = SeatStartSpec.PluginsOf(SqlPlugins.For(Provider, $"{Connection};{option}"));
-        return KeepAliveOf(plugins.Database.Use(connection => connection.ConnectionString));
+        using var database = SeatStartSpec.DatabaseOf(SqlPlugins.For(Provider, $"{Connection};{option}"));
+        return KeepAliveOf(database.Journal.Use(connection => connection.ConnectionString));
     }
 }
 

@@ -132,7 +132,7 @@ public sealed class SqliteSeatSpec : SeatSpec
         var next = await StartAsync();
         await next.TokenAsync();
         Assert.Null(JournalExtension.Get(next.System).Snapshots.Load("default-learner", NoLogger.Instance));
-        Assert.Contains(next.Keeper.Plugins.Warnings, line => line.Contains("snapshots of a former group", StringComparison.Ordinal));
+        Assert.Contains(next.Keeper.Database.Warnings, line => line.Contains("snapshots of a former group", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class SqliteStatementSpec : StatementSpec
 
         Execute("DROP INDEX journal_uq; CREATE UNIQUE INDEX part ON journal (persistence_id, sequence_number) WHERE sequence_number > 9");
 
-        Assert.Throws<JournalException>(seat.Plugins.Database.RequireTable);
+        Assert.Throws<JournalException>(seat.Database.Journal.RequireTable);
     }
 
     protected override object? Execute(string sql) => SqliteStatement.Execute(Connection, sql);

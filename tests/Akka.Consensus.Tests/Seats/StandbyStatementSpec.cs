@@ -55,7 +55,7 @@ public sealed class StandbyStatementSpec : IDisposable
     {
         await using var name = new TcpProxy(_servers.PrimaryPort);
         using var seat = new SeatStatements(SqlPlugins.For("PostgreSQL", _servers.ConnectionTo(Database, name.Port)));
-        seat.Plugins.OpenSeats().Insert(Insert("a", first: 1));
+        seat.Database.OpenSeats().Insert(Insert("a", first: 1));
         _servers.UntilReplicated();
 
         name.Redirect(_servers.StandbyPort);

@@ -28,7 +28,7 @@ public abstract class StatementSpec : TestBed
     public void An_insert_should_be_committed_before_the_statement_that_travels_with_it_begins()
     {
         using var seat = new SeatStatements(Application);
-        var connector = seat.Plugins.Database.Connector;
+        var connector = seat.Database.Journal.Connector;
         using var link = new DatabaseLink(connector, smallestPool: 0);
         var insert = new TableSql(connector.Dialect, connector.Names, "prefix/").Insert(Insert("a", first: 1));
 

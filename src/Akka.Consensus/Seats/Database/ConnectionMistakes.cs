@@ -27,9 +27,7 @@ internal static class ConnectionMistakes
                 $"The driver of '{provider}' is missing ({words}). Reference its package.",
             MissingMemberException =>
                 $"This version of linq2db or of the driver of '{provider}' is not supported ({words}). Reference linq2db 6.",
-            _ when failure.GetType().Name is "LinqToDBException" =>
-                $"linq2db does not accept the provider '{provider}' of {owner} ({words}). Use a name from LinqToDB.ProviderName, such as "
-                + "PostgreSQL. The name is case-sensitive.",
+            _ when failure.GetType().Name is "LinqToDBException" => $"linq2db does not accept the DataOptions of {owner} ({words}).",
             _ => null,
         };
     }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Microsoft.Data.Sqlite;
 
 namespace Akka.Consensus.Seats.Database;
 
@@ -27,9 +28,13 @@ internal static class DatabaseErrors
     public static bool IsDeniedQuery(DbException failure) => CodeOf(failure) is (SqlServer, 229 or 230 or 297 or 300)
         || failure is { IsTransient: false, SqlState: [_, _, ..] state } && state[..2] is not ("08" or "57" or "70");
 
+    /// <summary>Whether the database reports damaged content. The numbers are SQLITE_CORRUPT and SQLITE_NOTADB.</summary>
+    public static bool IsDamage(Exception failure) =>
+        failure is SqliteException { SqliteErrorCode: 11 or 26 } or DbException { SqlState: "XX001" or "XX002" };
+
     /// <summary>Whether a constraint has refused a row, as the unique index does for the loser of a race.</summary>
     public static bool IsRefusedRow(Exception failure) => CodeOf(failure) is (SqlServer, 2601 or 2627) or (MySql, 1062)
-        || failure is DbException { SqlState: ['2', '3', ..] } or Microsoft.Data.Sqlite.SqliteException { SqliteErrorCode: 19 };
+        || failure is DbException { SqlState: ['2', '3', ..] } or SqliteException { SqliteErrorCode: 19 };
 
     /// <summary>Which rule of a table has forbidden an update, as a sentence; null for any other failure.</summary>
     /// <remarks>PostgreSQL names a publication only in the error's detail, which Npgsql hides.</remarks>

@@ -81,18 +81,15 @@ internal sealed class PluginDatabase(DatabaseLink link, bool assumeDurable)
     /// <summary>Whether the table has a row whose persistence id begins with this text, which begins with <see cref="Prefix"/>.</summary>
     public bool HasRows(string persistenceIdPrefix) => FindIds(persistenceIdPrefix).Count > 0;
 
+    /// <summary>Whether voters with the former store <c>plugin</c> have formed a group with this name.</summary>
+    /// <remarks>A leader stores its ballot first. The other roles' rows may be those of a bootstrap that never completed.</remarks>
+    public bool HasGroup(string group, bool countsSeats = false) => FindIds($"{Prefix}{group}/").Exists(id =>
+        id.StartsWith($"{Prefix}{group}/#seat", StringComparison.Ordinal) ? countsSeats
+            : id.EndsWith($"/{group}-proposer", StringComparison.Ordinal));
+
     /// <summary>Whether the journal has an event of this serializer. No index helps, so it may time out.</summary>
     public bool HasRowsOf(DbConnection connection, int serializer) => connection.Query(Dialect.FindTable(Names)) is not null
-        && connection.QueryWithin(ScanSeconds, Dialect.HasEventOf(Names, serializer)) is 1 or 1L;
-
-    /// <summary>The table's persistence ids that begin with this text, which begins with <see cref="Prefix"/>.</summary>
-    public List<string> FindIds(string persistenceIdPrefix)
-    {
-        var table = Names;
-        var sql = Dialect.ListIds(table);
-        var rows = Use(connection => connection.Query(Dialect.FindTable(table)) is null ? [] : connection.Rows<string, string>(sql));
-        return [.. rows.Select(row => row.First).Where(found => found.StartsWith(persistenceIdPrefix, StringComparison.Ordinal))];
-    }
+        && connection.Query(Dialect.HasEventOf(Names, serializer), ScanSeconds) is 1 or 1L;
 
     /// <inheritdoc cref="DurabilityCheck.FindRisk"/>
     public string? FindLossRisk() => !assumeDurable && Use(Durability.FindRisk) is { } risk ? $"The database of {Owner} {risk}" : null;
@@ -101,6 +98,10 @@ internal sealed class PluginDatabase(DatabaseLink link, bool assumeDurable)
     public ShortColumn? FindShortColumn() => Use(connection => Dialect.FindShortColumn(connection, Names));
 
     public T Use<T>(Func<DbConnection, T> use) => link.Use(use);
+
+    private List<string> FindIds(string prefix) => !Exists(Names) ? []
+        : [.. link.Execute(new Sql(Dialect.Read(Dialect.ListIds(Names)))).Select(row => (string)row[0])
+            .Where(id => id.StartsWith(prefix, StringComparison.Ordinal))];
 
     private bool Exists(JournalNames table) => Use(connection => connection.Query(Dialect.FindTable(table))) is not null;
 

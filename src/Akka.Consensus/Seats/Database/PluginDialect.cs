@@ -113,7 +113,7 @@ internal abstract class PluginDialect
     {
         // LIKE cannot use the index under most of PostgreSQL's collations. This range can, and contains our ids under each of them.
         var id = Quote(table.PersistenceId);
-        return $"SELECT DISTINCT {id}, '' FROM {NameOf(table)} WHERE {id} > 'akka-cons' AND {id} < 'akka-cont'";
+        return $"SELECT DISTINCT {id} FROM {NameOf(table)} WHERE {id} > 'akka-cons' AND {id} < 'akka-cont'";
     }
 
     /// <summary>A query that is 1 if the journal has an event of this serializer, and otherwise 0.</summary>

@@ -4,21 +4,11 @@ using Akka.Consensus.Journal;
 
 namespace Akka.Consensus.Seats.Database;
 
-/// <summary>The application's two plugins of Akka.Persistence.Sql.</summary>
-/// <param name="JournalId">The journal's id.</param>
-/// <param name="SnapshotsId">The snapshot store's id.</param>
-internal sealed record PluginSections(string JournalId, string SnapshotsId)
+/// <summary>Finds the two plugins of Akka.Persistence.Sql that the settings name, or else the application's default ones.</summary>
+internal static class PluginSections
 {
     public const string JournalClass = "Akka.Persistence.Sql.Journal.SqlWriteJournal";
     public const string SnapshotsClass = "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore";
-
-    /// <summary>The plugins that the settings name, or else the application's default ones.</summary>
-    public static PluginSections Of(Config config, JournalSettings settings)
-    {
-        return new PluginSections(IdOf(settings.JournalPluginId, "journal"), IdOf(settings.SnapshotPluginId, "snapshot-store"));
-
-        string IdOf(string given, string kind) => given.Length > 0 ? given : config.GetString($"akka.persistence.{kind}.plugin", "");
-    }
 
     /// <summary>How seats reach the two tables. With a data source, the plugins only name them, and are optional.</summary>
     /// <inheritdoc cref="Find" path="/exception"/>
@@ -39,8 +29,10 @@ internal sealed record PluginSections(string JournalId, string SnapshotsId)
     public static (string JournalId, Config Journal, Config Snapshots) Find(Config config, JournalSettings settings,
         bool isOptional = false)
     {
-        var (journal, snapshots) = Of(config, settings);
+        var (journal, snapshots) = (IdOf(settings.JournalPluginId, "journal"), IdOf(settings.SnapshotPluginId, "snapshot-store"));
         return (journal, SectionOf(journal, JournalClass, "journal-plugin-id"), SectionOf(snapshots, SnapshotsClass, "snapshot-plugin-id"));
+
+        string IdOf(string given, string kind) => given.Length > 0 ? given : config.GetString($"akka.persistence.{kind}.plugin", "");
 
         Config SectionOf(string id, string type, string key)
         {

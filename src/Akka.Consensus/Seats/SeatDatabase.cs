@@ -8,28 +8,31 @@ using Akka.Event;
 namespace Akka.Consensus.Seats;
 
 /// <summary>The two tables of a process's seats, and its three connections to them. Borrowed seats share those. Thread-safe.</summary>
-internal sealed class SeatPlugins : IDisposable
+internal sealed class SeatDatabase : IDisposable
 {
     // The sizes of the application's pool from which it can spare one connection, and two.
     private const int SparesOne = 2;
     private const int SparesTwo = 10;
 
+    private const string Untested = "This node keeps its data in SQL Server, on which Akka.Consensus is untested. To test it, put the "
+        + "connection string of a test server in AKKA_CONSENSUS_SQLSERVER, and run '.ci/long sqlserver' in the project's repository.";
+
     // Separate, so that a slow snapshot delays no vote, and a slow vote no renewal of the hold.
     private readonly DatabaseLink _seatsLink;
     private readonly DatabaseLink _journalLink;
     private readonly DatabaseLink _snapshotLink;
-    private readonly PluginDatabase _snapshotDatabase;
+    private readonly PluginDatabase _snapshots;
     private readonly string _prefix;
     private ShortColumn? _journalColumn;
     private ShortColumn? _snapshotColumn;
 
     /// <exception cref="ConsensusConfigurationException">The application has neither the SQL plugins nor a data source.</exception>
-    public SeatPlugins(Config config, ActorSystemSetup setup, JournalSettings settings, string group)
+    public SeatDatabase(Config config, ActorSystemSetup setup, JournalSettings settings, string group)
     {
         (Name, var journal, var snapshots) = PluginSections.OfSeats(config, setup, settings);
         (_journalLink, _snapshotLink) = (new DatabaseLink(journal, SparesTwo), new DatabaseLink(snapshots, smallestPool: int.MaxValue));
         _seatsLink = new DatabaseLink(journal, SparesOne) { Reconnected = FollowTheName };
-        (Database, _snapshotDatabase) = (new(_seatsLink, settings.AssumeDurable), new(_snapshotLink, settings.AssumeDurable));
+        (Journal, _snapshots) = (new(_seatsLink, settings.AssumeDurable), new(_snapshotLink, settings.AssumeDurable));
         (_prefix, Interceptor) = ($"{PluginDatabase.Prefix}{group}/", setup.Get<StatementInterceptor>().Value);
     }
 
@@ -37,44 +40,46 @@ internal sealed class SeatPlugins : IDisposable
     public string Name { get; }
 
     /// <summary>The journal's database.</summary>
-    public PluginDatabase Database { get; }
+    public PluginDatabase Journal { get; }
+
+    /// <summary>The warning if no spec has run on this kind of database; otherwise null. It does not connect.</summary>
+    public string? UntestedWarning => Journal.Connector.Dialect is SqlServerDialect || _snapshots.Connector.Dialect is SqlServerDialect
+        ? Untested : null;
 
     /// <summary>What <see cref="Prepare"/> has found that does not stop the start.</summary>
     public IReadOnlyList<string> Warnings { get; private set; } = [];
-
-    /// <inheritdoc cref="PluginDatabase.WasEmpty"/>
-    public bool FoundEmptyDatabase => Database.WasEmpty;
 
     /// <summary>How the databases could lose a vote, at the last look. It refuses only a new group.</summary>
     public string? LossRisk { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     public StatementInterceptor? Interceptor { get; }
 
-    private bool HasOneDatabase => Database.Connector.SharesDatabase(_snapshotDatabase.Connector);
+    private bool HasOneDatabase => Journal.Connector.SharesDatabase(_snapshots.Connector);
 
     /// <summary>Checks the databases, and creates their tables if the application's plugins would. Call it until it succeeds.</summary>
     /// <exception cref="IOException">A database cannot be reached, or a table or a right is missing.</exception>
     /// <exception cref="JournalException">A database could lose a vote.</exception>
     public void Prepare()
     {
-        Database.RequireDurable();
+        Journal.RequireDurable();
         if (!HasOneDatabase)
-            _snapshotDatabase.RequireDurable();
+            _snapshots.RequireDurable();
         InspectAgain();
-        if (LossRisk is { } risk && !Database.HasRows(_prefix + SeatTable.Stream))
+        if (LossRisk is { } risk && !Journal.HasRows(_prefix + SeatTable.Stream))
             throw new JournalException(risk);
-        Database.EnsureTable();
-        _snapshotDatabase.EnsureTable();
+        Journal.EnsureTable();
+        _snapshots.EnsureTable();
 
         // A missing right, or a table of the application's with this name, should end the start.
         OpenSnapshots().Latest("#");
-        (_journalColumn, _snapshotColumn) = (Database.FindShortColumn(), _snapshotDatabase.FindShortColumn());
-        Warnings = [.. new[] { FindFormerSnapshots(), _journalColumn?.Warning, _snapshotColumn?.Warning }.OfType<string>()];
+        (_journalColumn, _snapshotColumn) = (Journal.FindShortColumn(), _snapshots.FindShortColumn());
+        Warnings =
+            [.. new[] { UntestedWarning, FindFormerSnapshots(), _journalColumn?.Warning, _snapshotColumn?.Warning }.OfType<string>()];
     }
 
     /// <summary>Looks for a standby, or another risk of a loss, that has appeared since <see cref="Prepare"/>.</summary>
     /// <exception cref="IOException">A database cannot be reached.</exception>
-    public void InspectAgain() => LossRisk = Database.FindLossRisk() ?? (HasOneDatabase ? null : _snapshotDatabase.FindLossRisk());
+    public void InspectAgain() => LossRisk = Journal.FindLossRisk() ?? (HasOneDatabase ? null : _snapshots.FindLossRisk());
 
     /// <summary>The journal table, for a seat's keeper. Close its thread before this is disposed.</summary>
     public SeatRows OpenSeats() => Open(_seatsLink, _journalColumn, "akka.consensus.seat");
@@ -99,9 +104,9 @@ internal sealed class SeatPlugins : IDisposable
         try
         {
             if (statement is FindSeatRows search)
-                search.IsFound = Database.HasRows(_prefix + Seat.StreamPrefix);
+                search.IsFound = Journal.HasRows(_prefix + Seat.StreamPrefix);
             else
-                Database.RequireTable();
+                Journal.RequireTable();
         }
         catch (JournalException missing)
         {
@@ -130,7 +135,7 @@ internal sealed class SeatPlugins : IDisposable
     }
 
     /// <summary>An operator may have discarded a group by deleting only its rows, so this is no reason to refuse.</summary>
-    private string? FindFormerSnapshots() => Database.HasRows(_prefix) || !_snapshotDatabase.HasRows(_prefix) ? null
+    private string? FindFormerSnapshots() => Journal.HasRows(_prefix) || !_snapshots.HasRows(_prefix) ? null
         : "The database has snapshots of a former group with this name, but none of its journal rows. A new, empty group begins. If you "
             + "have not discarded the former one, a clean-up job has probably deleted its rows. Then restore the database.";
 }
