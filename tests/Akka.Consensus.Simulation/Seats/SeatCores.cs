@@ -104,9 +104,7 @@ internal sealed class SeatCores(SeatFlaw flaw = SeatFlaw.None)
     private CommitTimes TimesOf(SeatSettings settings) => flaw switch
     {
         SeatFlaw.CancelledUpdateTrusted => settings.Commits with { UpdateMargin = 100 },
-
-        // A slow insert would be confirmed again, and a take seldom falls into a quick one.
-        SeatFlaw.CancelledInsertTrusted or SeatFlaw.ReadsBeforeTheCommit => settings.Commits with { QuickInsert = TimeSpan.FromHours(1) },
+        SeatFlaw.CancelledInsertTrusted => settings.Commits with { QuickInsert = TimeSpan.FromHours(1) },
         _ => settings.Commits,
     };
 

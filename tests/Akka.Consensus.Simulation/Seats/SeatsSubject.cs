@@ -26,7 +26,7 @@ internal sealed class SeatsSubject : Subject
         New("rule 1: overlapping waits added", SeatFlaw.AddsOverlappingWaits, SeatsChecker.OneHolder),
         New("rule 2: journal read before the take", SeatFlaw.ReadsFirst, SeatsChecker.ReadsAll),
         New("rule 3: write not confirmed", SeatFlaw.RowsNotConfirmed, SeatsChecker.Fenced),
-        New("rule 3: table read before a slow commit", SeatFlaw.ReadsBeforeTheCommit, SeatsChecker.Fenced),
+        New("rule 3: read begun before the commit", SeatFlaw.ReadsBeforeTheCommit, SeatsChecker.Fenced),
         New("rule 3: own rows not counted", SeatFlaw.OwnRowsNotCounted, SeatsChecker.ReadsAll),
         New("rule 4: hold confirmed despite a challenge", SeatFlaw.ChallengeIgnored, SeatsChecker.OneHolder),
         New("rule 4: clock drift ignored", SeatFlaw.DriftIgnored, SeatsChecker.OneHolder),

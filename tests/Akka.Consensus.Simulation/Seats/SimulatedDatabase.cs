@@ -18,6 +18,7 @@ internal sealed class SimulatedDatabase(World world, long longest, bool isPostgr
     private readonly Dictionary<string, long> _awayUntil = [];
     private readonly List<(string Process, Statement Statement)> _late = [];
     private readonly Dictionary<string, long> _tableReadAt = [];
+    private readonly Dictionary<string, DatabaseContent?> _transactions = [];
     private long _awayForAllUntil;
     private long _indexedAt;
     private int _slow;
@@ -86,7 +87,9 @@ internal sealed class SimulatedDatabase(World world, long longest, bool isPostgr
         }
         else if (shell.ReadsBeforeTheCommit)
         {
-            Servers.Visible.After(statement)?.Answer(check);
+            // An open transaction shows its own rows, and otherwise the tables as they were when it began.
+            var seen = _transactions.GetValueOrDefault(process)?.After(statement) ?? Servers.Visible.After(statement);
+            (_transactions[process] = seen)?.Answer(check);
             SendOne(process, statement, answered);
         }
         else

@@ -23,6 +23,9 @@ internal sealed class MySqlDialect(string provider) : PluginDialect
     public override ColumnTypes Types =>
         new("BIGINT AUTO_INCREMENT PRIMARY KEY", "BIGINT", "INT", "BOOLEAN", length => $"VARCHAR({length})", "LONGBLOB");
 
+    // Otherwise each query about the server would leave a transaction open.
+    public override string TuneSession => "SET autocommit = 1";
+
     // MySql.Data implements this option with a call that only Windows has.
     public override string OwnDefaults(string given, Type driver) => driver.Namespace is Connector ? $"Keepalive={KeepAliveSeconds};" : "";
 
