@@ -8,8 +8,8 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
-using Akka.Consensus.Seats.Database;
 using Akka.Consensus.Telemetry;
+using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Remote.Transport.DotNetty;
 
@@ -26,7 +26,7 @@ public sealed class Consensus : IExtension
     internal Consensus(ExtendedActorSystem system)
     {
         system.Settings.InjectTopLevelFallback(DefaultConfig());
-        system.Settings.InjectTopLevelFallback(Transactions.SqlPluginDefaults.For(system.Settings.Config));
+        system.Settings.InjectTopLevelFallback(SqlPluginDefaults.For(system.Settings.Config));
         Settings = ConsensusSettings.Create(system.Settings.Config);
         ConfigLog.Write(system);
         HostCheck.Run(system);

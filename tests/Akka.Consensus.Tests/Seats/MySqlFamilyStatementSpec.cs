@@ -60,10 +60,12 @@ public abstract class MySqlFamilyStatementSpec(MySqlFamilyServer server) : State
         var vote = Task.Run(() => seat.Try(Vote("a", 2)));
         await UntilAsync(() => Waiting() is not null);
 
+        // MariaDB ends the wait. MySQL continues it, so the vote times out.
         Execute($"KILL QUERY {Waiting()}");
-        Execute(WaitForNobody);
+        await vote.WaitAsync(Patience);
 
-        Assert.NotNull((await vote.WaitAsync(Patience)).Failure);
+        Execute(WaitForNobody);
+        Assert.NotNull((await vote).Failure);
 
         object? Waiting() => Execute("SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%'");
     }
