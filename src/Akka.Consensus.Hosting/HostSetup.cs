@@ -8,7 +8,7 @@ using Akka.Consensus.Clustering;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats;
 using Akka.Consensus.Seats.Database;
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Akka.Remote.Transport.DotNetty;
 

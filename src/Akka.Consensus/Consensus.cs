@@ -9,7 +9,6 @@ using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Telemetry;
-using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Remote.Transport.DotNetty;
 

@@ -2,7 +2,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Consensus.Seats.Database;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Transactions.Runtime;
 
 /// <summary>What the application's plugins of Akka.Persistence.Sql need in a cluster, unless it has chosen otherwise.</summary>
 internal static class SqlPluginDefaults
