@@ -5,6 +5,7 @@ using Akka.Consensus.Benchmarks;
 using Akka.Consensus.Benchmarks.Bank;
 using Akka.Consensus.Benchmarks.Bank.Members;
 using Akka.Consensus.Benchmarks.Breadth;
+using Akka.Consensus.Benchmarks.Database;
 using Akka.Consensus.Benchmarks.Peers;
 using Akka.Consensus.Benchmarks.StateMachines;
 using Akka.Consensus.Cli;
@@ -30,10 +31,9 @@ if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind, 
     return ExitCodes.Success;
 }
 
-if (args is [DatabaseLocks.Kind, var store, var number, var first, var data])
+if (args is [Replica.Command, var kind])
 {
-    var invariant = CultureInfo.InvariantCulture;
-    await DatabaseLocks.RunAsync(store, new Applications.Place(int.Parse(number, invariant), int.Parse(first, invariant), data));
+    Replica.Run(Enum.Parse<LockKind>(kind));
     return ExitCodes.Success;
 }
 
@@ -78,15 +78,16 @@ peers.Add(sessions);
 
 var postgres = new Argument<string?>("CONNECTION")
 {
-    Description = "The connection string of an empty PostgreSQL database. By default, a temporary server is started.",
+    Description = "Connects to PostgreSQL over TCP, as a user who may create databases. By default, a temporary server is started.",
     Arity = ArgumentArity.ZeroOrOne,
 };
-var database = new Command("database", "Measure seats beside the log file and DistributedLock.") { postgres, seconds, rounds };
+var brief = Numbers.Option("--seconds", "How long each row is measured.", 3, 1, 600);
+var database = new Command("database", "Measure AddConsensus beside an advisory lock and a lease row.") { postgres, brief, rounds };
 database.SetAction(async (parsed, stop) =>
 {
     var given = parsed.GetValue(postgres);
-    using var own = given is null ? new DurableDatabase() : null;
-    await PeerComparison.RunDatabaseAsync(given ?? own!.Connection, parsed.GetValue(rounds), parsed.GetValue(seconds), stop);
+    using var own = given is null ? new DurableDatabase(FreePorts.Take(1)) : null;
+    await new DatabaseComparison(given ?? own!.Connection, parsed.GetValue(brief), stop).RunAsync(parsed.GetValue(rounds));
 });
 peers.Add(database);
 

@@ -123,33 +123,6 @@ internal static class PeerComparison
         Print(figures);
     }
 
-    /// <summary>Measures voters with disks, voters with seats on one PostgreSQL server, and that server's own locks.</summary>
-    public static async Task RunDatabaseAsync(string connection, int rounds, int seconds, CancellationToken stop)
-    {
-        Environment.SetEnvironmentVariable(DatabaseLocks.Variable, connection);
-        var figures = new List<Figure>();
-        for (var round = 1; round <= rounds; round++)
-        {
-            foreach (var store in DatabaseLocks.Stores)
-            {
-                using var service = new DatabaseLocks(store);
-                await service.StartAsync(stop);
-                var many = await service.MeasureAsync(new Load(Clients: 64, seconds, WarmUp: service.FirstWarmUp), stop);
-                var one = await service.MeasureAsync(new Load(Clients: 1, seconds, WarmUp: service.WarmUp), stop);
-                Record(figures, new Figure(round, store, "one client, p50 ms", one.P50Ms));
-                Record(figures, new Figure(round, store, "64 clients, pairs/s", many.PairsPerSecond));
-            }
-        }
-
-        PrintFigures(figures);
-        TextTable.Write(Terminal.Out,
-        [
-            ["ratio to the file", .. DatabaseLocks.Stores],
-            .. figures.GroupBy(f => f.Name).Select(string[] (row) => [row.Key, .. DatabaseLocks.Stores.Select(store => Spread(
-                row.Where(f => f.System == store).Select(f => f.Value / row.First(file => file.Round == f.Round).Value)))]),
-        ]);
-    }
-
     /// <summary>Measures only the row for clients with a session each.</summary>
     public static async Task RunSessionsAsync(int rounds, int seconds, CancellationToken stop)
     {
