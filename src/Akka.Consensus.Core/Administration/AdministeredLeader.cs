@@ -26,6 +26,15 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     private bool _mayStop;
     private bool _isShuttingDown;
     private int _forwarded;
+    private StartStep _started;
+
+    private enum StartStep
+    {
+        None,
+        JournalRead,
+        Pledged,
+        Admitted,
+    }
 
     /// <summary>The role that serves all other clients.</summary>
     public LeaderRole Leader => leader;
@@ -93,7 +102,18 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             _twin?.Receive(now, from.Node, report, leader.Membership);
         else
             Handle(Clock.Read(now), from, message, effects);
+
+        // A founder or a sole voter on a seat waits for no other node, so each step of its start would only wait for a tick.
+        if (settings.HasSeats && message is VotingStatus status && StepOf(status) > _started)
+        {
+            _started = StepOf(status);
+            Tick(now, effects);
+        }
     }
+
+    private static StartStep StepOf(VotingStatus status) => status.IsAdmitted ? StartStep.Admitted
+        : status.NewJournal?.Pledge is null ? StartStep.JournalRead
+        : StartStep.Pledged;
 
     private void TickStop(TimeSpan now)
     {

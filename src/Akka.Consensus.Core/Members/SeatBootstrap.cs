@@ -38,6 +38,9 @@ internal sealed class SeatBootstrap(NodeId self, int voters, TimeSpan timeout, b
             var first = Membership.First(round: 1, [new Member(_self, MemberRole.Voter, LogIndex.Zero.Next, journal.Incarnation)]);
             var seated = first with { Level = Format, HasSeats = true };
             effects.Send(RoleAddress.Acceptor(_self), new StorePledge(seated, Replaces: null));
+
+            // The answer comes as soon as the pledge is durable.
+            effects.Send(RoleAddress.Acceptor(_self), new GetVotingStatus());
         }
     }
 

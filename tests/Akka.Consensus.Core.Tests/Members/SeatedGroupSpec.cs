@@ -23,7 +23,7 @@ public sealed class SeatedGroupSpec
         Greeting[] heard = [new(new NodeId("b"), new Hello(5, IsMember: false, Founder: null, IsReply: false))];
 
         bootstrap.Tick(TimeSpan.Zero, Empty, heard, effects);
-        var first = Assert.IsType<StorePledge>(Assert.Single(effects.Items).Message).First;
+        var first = Assert.Single(effects.Items.Select(effect => effect.Message).OfType<StorePledge>()).First;
         bootstrap.Tick(TimeSpan.Zero, Empty with { Pledge = first }, heard, effects);
 
         Assert.Equal((Self, Versions.Current, true), (Assert.Single(first.Voters), first.Level, first.HasSeats));
