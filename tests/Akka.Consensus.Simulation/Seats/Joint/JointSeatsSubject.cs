@@ -61,6 +61,7 @@ internal sealed class JointSeatsSubject : Subject
         New("rule 11: no wait after a rollback", SeatFlaw.RollbackDoesNotWait, "L1"),
         New("rule 11: survivors outlive a rollback", SeatFlaw.SurvivorsOutliveARollback, Operations.Survivors),
         New("rule 11: seat that alone has lost votes never replaced", SeatFlaw.LoneLossNotReplaced, Operations.Replaced),
+        New("rule 11: learners write no rows", GroupFlaw.LearnersWriteNoRows, Liveness.Rule(RowLosses.Repairs)),
         New("rule 12: seats never borrowed", SeatFlaw.NeverBorrows, Liveness.Rule(LastReplica.Serves)),
         New("rule 12: former voters' seats never borrowed", SeatFlaw.FormerVotersNotBorrowed, Liveness.Rule(LastReplica.Alone)),
         New("rule 12: seats never returned", SeatFlaw.NeverReturns, Liveness.Rule(LastReplica.Alone)),

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
@@ -18,6 +19,7 @@ internal enum GroupFlaw
     GrowsOneByOne,
     NeverGrows,
     ShrinksForACrash,
+    LearnersWriteNoRows,
 }
 
 /// <summary>The cores of the nodes of a <see cref="JointRun"/>, possibly with a flaw.</summary>
@@ -48,9 +50,20 @@ internal sealed class SeatedGroupCores(GroupFlaw flaw = GroupFlaw.None) : Member
     public override Autopilot NewAutopilot(Roster roster, GroupSettings settings) => flaw switch
     {
         GroupFlaw.PolicyOfDisks => new(roster, settings with { HasSeats = false }),
-        GroupFlaw.None => new(roster, settings),
+        GroupFlaw.None or GroupFlaw.LearnersWriteNoRows => new(roster, settings),
         _ => new(roster, settings) { Policy = new WrongPolicy(roster, flaw) },
     };
+
+    public override AcceptorState NewAcceptorState(NodeId self, Quorum quorum, long incarnation) => flaw == GroupFlaw.LearnersWriteNoRows
+        ? new LearnerWithoutRows(self, quorum, incarnation)
+        : base.NewAcceptorState(self, quorum, incarnation);
+
+    private sealed class LearnerWithoutRows(NodeId self, Quorum quorum, long incarnation) : AcceptorState(self, quorum, incarnation)
+    {
+        private readonly NodeId _self = self;
+
+        public override bool StoreKept(Effects effects) => Membership.Find(_self)?.Role != MemberRole.Learner && base.StoreKept(effects);
+    }
 
     private sealed class WrongPolicy(Roster roster, GroupFlaw flaw) : SeatVoterPolicy(roster.Self, roster.Voters, roster.Voters)
     {
