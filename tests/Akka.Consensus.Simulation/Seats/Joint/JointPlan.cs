@@ -40,6 +40,9 @@ internal sealed record JointPlan(SeatsPlan Seats, int Voters, GroupSettings Grou
     /// <summary>Whether messages pass through the serializer. Rows always do.</summary>
     public bool Serializes { get; private init; }
 
+    /// <summary>Whether the last replica is always killed during its change of voters. Otherwise few runs have that.</summary>
+    public bool CrashesInChange { get; init; }
+
     /// <param name="request">The run.</param>
     /// <param name="isDuel">Whether there is a single replica, which is paused or cut off, and then meets its successor.</param>
     public static JointPlan Of(RunRequest request, bool isDuel)

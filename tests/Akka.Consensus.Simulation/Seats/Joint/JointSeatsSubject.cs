@@ -63,7 +63,7 @@ internal sealed class JointSeatsSubject : Subject
         New("rule 11: seat that alone has lost votes never replaced", SeatFlaw.LoneLossNotReplaced, Operations.Replaced),
         New("rule 11: learners write no rows", GroupFlaw.LearnersWriteNoRows, Liveness.Rule(RowLosses.Repairs)),
         New("rule 12: seats never borrowed", SeatFlaw.NeverBorrows, Liveness.Rule(LastReplica.Serves)),
-        New("rule 12: former voters' seats never borrowed", SeatFlaw.FormerVotersNotBorrowed, Liveness.Rule(LastReplica.Alone)),
+        InChanges("rule 12: former voters' seats never borrowed", SeatFlaw.FormerVotersNotBorrowed, Liveness.Rule(LastReplica.Alone)),
         New("rule 12: seats never returned", SeatFlaw.NeverReturns, Liveness.Rule(LastReplica.Alone)),
         New("rule 12: borrowed node without an acceptor of Paxos Commit", SeatFlaw.BorrowsOnlyTheLog, Liveness.Rule(LastReplica.Decides)),
         New("rule 13: loss not recorded by a process that exits", SeatFlaw.LossNotReported, "L1"),
@@ -84,6 +84,10 @@ internal sealed class JointSeatsSubject : Subject
     private static RunResult Run(RunRequest request, GroupFlaw group, SeatFlaw seat, bool isDuel = false, bool hasOldLog = false) =>
         new JointRun(request, JointPlan.Of(request, isDuel), new SeatedGroupCores(group) { HasOldLog = hasOldLog }, new SeatCores(seat))
             .Run(request.Seed);
+
+    private static Mutant InChanges(string name, SeatFlaw flaw, string oracle) => new(name,
+        request => new JointRun(request, JointPlan.Of(request, isDuel: false) with { CrashesInChange = true },
+            new SeatedGroupCores(GroupFlaw.None), new SeatCores(flaw)).Run(request.Seed), Seeds: 300, oracle);
 
     private static Mutant InDuels(string name, SeatFlaw flaw, string oracle) =>
         new(name, request => Run(request, GroupFlaw.None, flaw, isDuel: true), Seeds: 300, oracle);

@@ -31,7 +31,7 @@ internal sealed class LastReplica(ReplicaSet replicas, SeatedGroup group, Prng r
         group.Cluster.Gateway = () => replicas.Processes.Find(process => process.IsActive)?.Holder.Seat!.Id;
         Action[] losses = [() => Crash(keep: 1), () => Crash(keep: 0), StopWithoutDatabase];
         random.Pick(losses)();
-        if (random.Percent(30))
+        if (random.Percent(30) || group.Plan.CrashesInChange)
             CrashHalfway();
         World.Pass(Second);
         if (hasAllUsers && InDoubt.Except(older).Any())
@@ -65,7 +65,7 @@ internal sealed class LastReplica(ReplicaSet replicas, SeatedGroup group, Prng r
     /// <summary>Kills the replica after it has borrowed seats, or during its change of voters.</summary>
     private void CrashHalfway()
     {
-        var isInChange = random.Percent(50);
+        var isInChange = random.Percent(50) || group.Plan.CrashesInChange;
         PassUntil(() => replicas.Processes.Exists(process => process.Borrowed.Any()), limit: replicas.Plan.Wait + 15 * Second);
         if (isInChange)
             PassUntil(() => replicas.Processes.Exists(process => process is JointProcess { Membership.IsChanging: true }), 10 * Second);
