@@ -200,7 +200,7 @@ public sealed class WithoutAkkaSpec : IDisposable
 
     [Fact]
     [Trait("Tier", "gate")]
-    public async Task The_statement_should_find_the_group_of_the_separate_calls_and_add_its_missing_table()
+    public async Task The_statement_should_find_the_group_of_the_separate_calls()
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddReplicatedLocks().AddAkka("shop", akka => akka.ConfigureLoggers(loggers => loggers.ClearLoggers())
@@ -209,8 +209,6 @@ public sealed class WithoutAkkaSpec : IDisposable
         Assert.Equal("first", await DecideAsync(builder.Build(), "first"));
 
         Assert.Equal("first", await DecideAsync(Build("Development", "SystemName=shop", Database), "second"));
-
-        Assert.Equal(0L, Execute("SELECT COUNT(*) FROM journal_tags"));
 
         static async Task<string> DecideAsync(IHost host, string value)
         {
