@@ -15,31 +15,21 @@ internal sealed class DurabilityWatch(KeeperThread keeper, ILoggingAdapter log)
 
     private void Run()
     {
-        string? logged = null;
-        do
+        for (string? logged = null; ;)
         {
-            var risk = keeper.Database.LossRisk;
-            if (risk is not null && risk != logged)
-                log.Warning("{0}", risk);
-            logged = risk;
+            (var known, logged) = (logged, keeper.Database.LossRisk);
+            if (logged is not null && logged != known)
+                log.Warning("{0}", logged);
+            if (keeper.Released.Wait(Interval))
+                return;
+            try
+            {
+                keeper.Database.InspectAgain();
+            }
+            catch (IOException)
+            {
+                // The keeper reports an outage.
+            }
         }
-        while (InspectAfterInterval());
-    }
-
-    /// <returns>False if the seat was released.</returns>
-    private bool InspectAfterInterval()
-    {
-        if (keeper.Released.Wait(Interval))
-            return false;
-        try
-        {
-            keeper.Database.InspectAgain();
-        }
-        catch (IOException)
-        {
-            // The keeper reports an outage.
-        }
-
-        return true;
     }
 }

@@ -5,7 +5,6 @@ using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Event;
 using Akka.Persistence;
-using Akka.Persistence.Sql.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Seats;

@@ -63,6 +63,32 @@ public sealed class PostgresStatementSpec(PostgresServer server) : StatementSpec
     }
 
     [Fact]
+    public async Task A_write_should_end_a_seats_transaction_whose_commit_never_arrives_and_no_other()
+    {
+        using var seat = new SeatStatements(Application);
+        var connector = seat.Database.Journal.Connector;
+        await using NpgsqlConnection lost = new($"{Connection};Pooling=false"), application = new($"{Connection};Pooling=false");
+        await Task.WhenAll(lost.OpenAsync(), application.OpenAsync());
+        application.Query("BEGIN; INSERT INTO tags VALUES (1, 'open', 'entity', 1)");
+        var whole = new TableSql(connector.Dialect, connector.Names, "akka-consensus/default/").Insert(Insert("a", first: 1));
+        await new SqlSession(lost, connector.Dialect, isKept: false, isOwn: false)
+            .ExecuteAsync(lost, whole with { Text = whole.Text[..whole.Text.LastIndexOf("; COMMIT", StringComparison.Ordinal)] }, []);
+
+        Assert.NotNull(seat.Try(Insert("a", first: 1)).Failure);
+
+        seat.Run(Insert("a", first: 1));
+        Assert.Equal(1L, application.Query("SELECT count(*) FROM tags"));
+    }
+
+    [Fact]
+    public void A_connection_that_hides_the_servers_warnings_should_be_refused()
+    {
+        using var other = new Microsoft.Data.Sqlite.SqliteConnection();
+
+        Assert.Contains(nameof(SeatDataSourceSetup), new PostgresDialect().FindSeatObstacle(other), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_write_should_not_leave_after_its_deadline_although_it_was_due_before()
     {
         using var seat = new SeatStatements(Application);

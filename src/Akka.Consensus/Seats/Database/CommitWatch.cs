@@ -31,11 +31,13 @@ internal sealed class CommitWatch
         notice.AddEventHandler(connection, Delegate.CreateDelegate(notice.EventHandlerType!, this, handler.Method));
     }
 
+    public static bool CanWatch(DbConnection connection) => connection.GetType().Name is "NpgsqlConnection";
+
     /// <summary>Call it before statements that commit.</summary>
     public void Reset() => _wasCancelled = false;
 
     /// <summary>Call it after them.</summary>
-    /// <exception cref="CancelledCommitException">A commit's wait for the standby was cancelled.</exception>
+    /// <exception cref="DbException">A commit's wait for the standby was cancelled.</exception>
     public void ThrowIfCancelled()
     {
         if (!_wasCancelled)
@@ -50,4 +52,7 @@ internal sealed class CommitWatch
 
     private void OnNotice(object sender, EventArgs notice) =>
         _wasCancelled |= Property(Property(notice, "Notice"), "Routine") is WaitForStandby;
+
+    private sealed class CancelledCommitException()
+        : DbException("A commit's wait for PostgreSQL's synchronous standby was cancelled, so a failover could lose that commit.");
 }

@@ -15,6 +15,9 @@ namespace Akka.Consensus.Seats.Database;
 /// </param>
 internal sealed class DatabaseLink(PluginConnector connector, int? smallestPool = null) : IDisposable
 {
+    private const int PoolMilliseconds = 1000;
+
+    private static readonly TimeSpan UsualLimit = TimedConnection.LimitOf(Sql.UsualSeconds);
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(3);
 
     // Servers and proxies close idle connections. A failed write would cost a pause and a warning.
@@ -57,7 +60,8 @@ internal sealed class DatabaseLink(PluginConnector connector, int? smallestPool 
 
     /// <summary>Runs blocking queries.</summary>
     /// <inheritdoc cref="PluginConnector.Open(bool, CancellationToken)" path="/exception"/>
-    public T Use<T>(Func<DbConnection, T> use) => Call(connection => connection.Run(TimedConnection.LongestCall, use), closing: default);
+    public T Use<T>(Func<DbConnection, T> use) =>
+        Call(connection => connection.Run(smallestPool is null ? TimedConnection.LongestCall : UsualLimit, use), closing: default);
 
     /// <summary>The next call gets a new connection.</summary>
     public void Expire() => _isExpired = true;
@@ -109,31 +113,37 @@ internal sealed class DatabaseLink(PluginConnector connector, int? smallestPool 
 
     private void Connect(CancellationToken closing)
     {
-        if (_connection is not null && (_isExpired || (JournalHold.Now - _usedAt >= TrustedTime && !Responds(closing))))
+        if (_connection is not null && (_isExpired || (JournalHold.Now - _usedAt >= TrustedTime && !TrySend("SELECT 1", closing))))
             Close();
         if (_connection is not null)
             return;
         _isExpired = false;
         _connection = connector.Open(IsOwn, closing);
-        _session = _connection.Run(TimedConnection.LimitOf(Sql.UsualSeconds), connection => new SqlSession(connection, connector.Dialect,
+        _session = _connection.Run(UsualLimit, connection => new SqlSession(connection, connector.Dialect,
             isKept: IsOwn || SharedPool.SizeOf(connection.ConnectionString) >= smallestPool, IsOwn), closing);
-        if (_hasFailed)
-            Reconnected?.Invoke();
+        if (!_hasFailed)
+            return;
+        Reconnected?.Invoke();
+
+        // The failure may have been a wait for such a transaction. A server may deny this.
+        if (smallestPool is not null && connector.Dialect.EndAbandoned is { } sweep)
+            TrySend(sweep, closing);
     }
 
-    private bool Responds(CancellationToken closing)
+    /// <returns>False if the driver has reported a failure. After a timeout, it throws.</returns>
+    private bool TrySend(string query, CancellationToken closing)
     {
         try
         {
-            return Send(_connection!, new Sql("SELECT 1"), closing).Count > 0;
+            return Send(_connection!, new Sql(query), closing).Count > 0;
         }
-        catch (Exception failure) when (failure is DbException or IOException or TimeoutException or InvalidOperationException)
+        catch (Exception failure) when (failure is DbException or IOException or InvalidOperationException)
         {
             return false;
         }
     }
 
-    /// <summary>A long result may take any time, as long as its rows keep arriving.</summary>
+    /// <summary>The wait continues while rows keep arriving, or the thread pool is exhausted, which a new connection needs too.</summary>
     private List<object[]> Send(TimedConnection timed, Sql sql, CancellationToken closing)
     {
         // Waiting for the connection may have taken long.
@@ -141,7 +151,7 @@ internal sealed class DatabaseLink(PluginConnector connector, int? smallestPool 
             throw new TimeoutException("A write has waited too long for its connection.");
         var (session, rows, seen) = (_session!, new List<object[]>(), 0);
         TimedConnection.Wait(timed.Start(connection => session.ExecuteAsync(connection, sql, rows)), TimedConnection.LimitOf(sql.Seconds),
-            hasProgressed: () => seen < (seen = rows.Count), closing);
+            hasProgressed: () => seen < (seen = rows.Count) || !Task.Run(() => { }, closing).Wait(PoolMilliseconds, closing), closing);
         return rows;
     }
 

@@ -29,7 +29,7 @@ internal sealed class MySqlDialect(string provider) : PluginDialect
     // MySql.Data implements this option with a call that only Windows has.
     public override string OwnDefaults(string given, Type driver) => driver.Namespace is Connector ? $"Keepalive={KeepAliveSeconds};" : "";
 
-    public override string OwnSuffix(Type driver) => driver.Namespace is Connector ? Application : "";
+    public override string OwnSuffix(Type driver) => driver.Namespace is Connector ? base.OwnSuffix(driver) : "";
 
     public override string Quote(string name) => $"`{name}`";
 

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Seats.Database;
 /// <remarks>A finding completes a sentence that begins with the database or the table, and includes the remedy.</remarks>
 internal abstract class PluginDialect
 {
-    protected const string Application = ";Application Name=akka-consensus";
+    protected const string Application = "akka-consensus";
     protected const string UsePrimary = "Connect to the primary, and never fail over to an asynchronous replica, which may lack votes.";
 
     /// <summary>Firewalls and NAT gateways forget a connection that is idle for some minutes, and then drop its packets.</summary>
@@ -23,6 +23,9 @@ internal abstract class PluginDialect
 
     /// <summary>Sets up a connection of our own; null if that needs nothing.</summary>
     public virtual string? TuneSession => null;
+
+    /// <summary>Ends the transactions of seats whose commit has not arrived; null if a server runs only complete texts.</summary>
+    public virtual string? EndAbandoned => null;
 
     public virtual string Rollback => "ROLLBACK";
 
@@ -42,7 +45,7 @@ internal abstract class PluginDialect
     public virtual string OwnDefaults(string given, Type driver) => "";
 
     /// <summary>Follows that string.</summary>
-    public virtual string OwnSuffix(Type driver) => Application;
+    public virtual string OwnSuffix(Type driver) => $";Application Name={Application}";
 
     public virtual string Quote(string name) => $"\"{name}\"";
 

@@ -28,6 +28,14 @@ internal sealed class PostgresDialect : PluginDialect
         FROM pg_settings WHERE name IN ('plan_cache_mode', 'enable_seqscan')
         """;
 
+    // The server runs each statement as it arrives. If the sender is lost or paused before the commit, no idle timeout applies, and the row
+    // blocks its number. Ending that session is as safe as any lost connection, and its sender has timed out by then.
+    public override string EndAbandoned => $"""
+        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+        WHERE application_name = '{Application}' AND usename = session_user AND datname = current_database()
+          AND backend_xid IS NOT NULL AND wait_event = 'ClientRead' AND xact_start < now() - interval '{Sql.UsualSeconds} s'
+        """;
+
     // Npgsql fails to set this option on a Unix socket.
     public override string OwnDefaults(string given, Type driver)
     {
@@ -43,8 +51,9 @@ internal sealed class PostgresDialect : PluginDialect
         ? $"{connectionString};Multiplexing=false"
         : connectionString;
 
-    // The server's default level could make the updates of one row abort each other.
-    public override string Transaction(string statements) => $"BEGIN ISOLATION LEVEL READ COMMITTED; {statements}; COMMIT";
+    // The server's default level could make the updates of one row abort each other. The name is for EndAbandoned.
+    public override string Transaction(string statements) =>
+        $"BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL application_name = '{Application}'; {statements}; COMMIT";
 
     /// <summary>Its text is the same for any number of rows.</summary>
     public override Sql Insert(JournalNames table, EventRows rows)
@@ -85,9 +94,12 @@ internal sealed class PostgresDialect : PluginDialect
         WHERE i.indrelid = to_regclass({Literal(NameOf(table))}) AND i.indisunique AND i.indisvalid AND i.indpred IS NULL
         """;
 
-    public override string? FindSeatObstacle(DbConnection connection) => connection.Query("SELECT pg_is_in_recovery()") is true
-        ? "is on a standby server. Connect to the primary. A failover is safe only to a synchronous standby."
-        : null;
+    public override string? FindSeatObstacle(DbConnection connection) => !CommitWatch.CanWatch(connection)
+        ? $"is reached through a {connection.GetType().Name}, which hides the warning of a cancelled commit. Give the seats an "
+            + $"NpgsqlDataSource, with {nameof(SeatDataSourceSetup)}."
+        : connection.Query("SELECT pg_is_in_recovery()") is true
+            ? "is on a standby server. Connect to the primary. A failover is safe only to a synchronous standby."
+            : null;
 
     public override string? FindLoss(DbConnection connection, bool assumeDurable) =>
         PostgresChecks.FindLoss(connection, assumeDurable, IsPrepared);

@@ -20,7 +20,7 @@ internal sealed class SqlSession
     public SqlSession(DbConnection connection, PluginDialect dialect, bool isKept, bool isOwn)
     {
         (_dialect, IsKept) = (dialect, isKept);
-        _commits = dialect is PostgresDialect ? new CommitWatch(connection) : null;
+        _commits = CommitWatch.CanWatch(connection) ? new CommitWatch(connection) : null;
         _prepared = _commits is not null && isKept && connection.CanPrepare() ? [] : null;
 
         // Behind a pooler, other clients would get the settings of the session.
