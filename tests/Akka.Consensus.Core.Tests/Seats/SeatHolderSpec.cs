@@ -211,6 +211,21 @@ public sealed class SeatHolderSpec
         Assert.True(sent is [InsertRows { Check.Update: null }]);
     }
 
+    [Fact]
+    public void A_write_should_ask_the_primary_if_a_standby_has_answered_its_read()
+    {
+        TakeSpareSeat();
+        List<Statement> sent = [];
+
+        Execute(new SeatJournal(_holder, Settings.Commits).Write([new("log", 1, [[1]])], new Outcome()), statement =>
+        {
+            (statement as InsertRows)?.Check!.IsStandby = true;
+            sent.Add(statement);
+        });
+
+        Assert.True(sent is [InsertRows, CheckSeats { Update: not null }]);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
