@@ -56,7 +56,7 @@ internal sealed class DatabaseComparison(string server, int seconds, Cancellatio
     private static int ReplicasOf(LockKind kind, int wanted) => kind == LockKind.Consensus ? wanted : 1;
 
     /// <summary>In seconds: how long the JIT compiler needs for the code of a pair, on two cores.</summary>
-    private static double WarmUpOf(LockKind kind) => kind == LockKind.Consensus ? 12 : 2;
+    private static double WarmUpOf(LockKind kind) => kind == LockKind.Consensus ? 24 : 2;
 
     private static string Text(double value) => value >= 30 ? $"{value:N0}" : value >= 1 ? $"{value:N1}" : $"{value:N2}";
 
@@ -71,7 +71,7 @@ internal sealed class DatabaseComparison(string server, int seconds, Cancellatio
         var rare = new Callers(1, seconds, RarePauseMs);
         Record(kind, Young, (await fleet.MeasureAsync(rare, stop)).MedianMs);
         await fleet.MeasureAsync(new Callers(1, WarmUpOf(kind)), stop);
-        await fleet.MeasureAsync(new Callers(ManyCallers, WarmUpOf(kind) / 2), stop);
+        await fleet.MeasureAsync(new Callers(ManyCallers, WarmUpOf(kind) / 3), stop);
         Record(kind, Many, (await fleet.MeasureAsync(new Callers(ManyCallers, seconds), stop)).PerSecond);
         Record(kind, One, (await fleet.MeasureAsync(new Callers(1, seconds), stop)).MedianMs);
         Record(kind, Rare, (await fleet.MeasureAsync(rare, stop)).MedianMs);
