@@ -22,8 +22,8 @@ internal sealed class SqlServerDialect(string provider) : PluginDialect
 
     public override string[] Drivers => provider.StartsWith("System.", StringComparison.Ordinal) ? Both[1..] : Both;
 
-    public override ColumnTypes Types => new("bigint IDENTITY PRIMARY KEY", "bigint", "int", "bit",
-        length => $"nvarchar({length})", "varbinary(max)") { Time = "datetime2" };
+    public override ColumnTypes Types =>
+        new("bigint IDENTITY PRIMARY KEY", "bigint", "int", "bit", size => $"nvarchar({size})", "varbinary(max)") { Time = "datetime2" };
 
     public override string Rollback => "IF @@TRANCOUNT > 0 ROLLBACK";
 
