@@ -44,6 +44,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
 
     public int RegisterPageSize { get; init; } = SinglePaxos.RegisterLimits.PageSize;
 
+    /// <inheritdoc cref="Reconfigurer.IsSoleFounder"/>
+    public bool IsSoleFounder { get; init; } = quorum.Members.Length == 1;
+
     private FounderMaps Maps { get; init; } = FounderMaps.None;
 
     private IReadOnlySet<LogIndex>? Skipped { get; init; }
@@ -115,7 +118,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
         (role.ResetFloor, ResetFloor) = (ResetFloor, null);
         var reconfigurer = Parts.NewReconfigurer(self, role, limits);
         reconfigurer.Autopilot = Parts.NewAutopilot(roster, limits);
-        (reconfigurer.IsSoleFounder, reconfigurer.Maps) = (quorum.Members.Length == 1, Maps);
+        (reconfigurer.IsSoleFounder, reconfigurer.Maps) = (IsSoleFounder, Maps);
         return new AdministeredLeader(self, limits, role, reconfigurer) { Roster = roster, Clock = Parts.NewClock(limits) };
     }
 

@@ -34,7 +34,7 @@ internal sealed class KeeperThread
     private volatile bool _isReleasing;
 
     /// <summary>Begins to choose a seat.</summary>
-    /// <param name="database">Prepared plugins. They are disposed with the release.</param>
+    /// <param name="database">It is prepared, and disposed with the release.</param>
     /// <param name="settings">The times.</param>
     /// <param name="dataDirectory">The configured data directory.</param>
     /// <param name="group">The group's name.</param>

@@ -135,6 +135,8 @@ internal sealed class MembersCluster : Observer
             () => NewRoster(node), () => (long)World.Random.Next(), () => Deployment is null ? 0 : World.Random.Between(1, int.MaxValue),
             _hasWallClocks ? Cores.WallClockOf(node.Id, World) : null)
         {
+            // The operator has restarted a sole founder with --join, as the refusal to grow its group demands.
+            IsSoleFounder = false,
             Parts = Cores,
             RegisterPageSize = Plan.PageSize,
             Observe = table => new ObservedStateMachine(table, (index, entry) => Group.Delivered(RoleOf(node, Role.Learner), index, entry)),
