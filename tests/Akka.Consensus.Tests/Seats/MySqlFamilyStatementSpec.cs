@@ -76,14 +76,22 @@ public abstract class MySqlFamilyStatementSpec(MySqlFamilyServer server) : State
 [Trait("Tier", "long")]
 public sealed class MariaDbStatementSpec(MariaDbServer server) : MySqlFamilyStatementSpec(server), IClassFixture<MariaDbServer>
 {
+    private readonly string _withTables = server.CreateDatabaseWithTables();
+
     protected override string WaitForReplica =>
         "SET GLOBAL rpl_semi_sync_master_timeout = 600000, GLOBAL rpl_semi_sync_master_enabled = ON";
 
     protected override string WaitForNobody => "SET GLOBAL rpl_semi_sync_master_enabled = OFF";
 
-    [Fact(Skip = "The plugin cannot create its tables on MariaDB.")]
-    public override Task The_tables_of_a_seat_should_be_those_that_the_plugin_creates() =>
-        base.The_tables_of_a_seat_should_be_those_that_the_plugin_creates();
+    /// <summary>The plugin cannot create its tables here, so those of the importer's specs stand in for them.</summary>
+    [Fact]
+    public override Task The_tables_of_a_seat_should_be_those_that_the_plugin_creates()
+    {
+        new SeatStatements(Application).Dispose();
+
+        Assert.Equal(MySqlFamilyServer.Execute(_withTables, DescribeTables), Execute(DescribeTables));
+        return Task.CompletedTask;
+    }
 }
 
 [Trait("Tier", "long")]
