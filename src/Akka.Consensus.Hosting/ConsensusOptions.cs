@@ -13,6 +13,12 @@ public sealed class ConsensusOptions
     public bool? InDatabase { get; set; }
 
     /// <summary>
+    /// With <see cref="InDatabase"/>: this process does not vote, and listens on no port. It uses the locks and maps of the replicas that
+    /// do, and finds those in the database.
+    /// </summary>
+    public bool? ClientOnly { get; set; }
+
+    /// <summary>
     /// With <see cref="InDatabase"/>: how long this process may be unable to reach the database before another takes its place. After a
     /// crash of half the voters, the group is unavailable for this long. 90 seconds by default, and at least 5.
     /// </summary>
@@ -145,6 +151,7 @@ public sealed class ConsensusOptions
     internal Hocon ToHocon() => new Hocon("akka.consensus")
         .Add("group", Group)
         .Add("in-database", InDatabase)
+        .Add("client-only", ClientOnly)
         .Add("seats.takeover-wait", TakeoverWait)
         .Add("seats.restore-from", RestoreFrom)
         .Add("seats.cleared-loss", ClearedLoss)

@@ -33,6 +33,7 @@ public static class DevelopmentExtensions
         setup.Development = $$"""
             akka.remote.dot-netty.tcp { hostname = "{{Loopback}}", public-hostname = "{{Loopback}}", port = 0, public-port = 0 }
             akka.cluster { seed-nodes = [], min-nr-of-members = 1 }
+            akka.consensus.client-only = off
             akka.consensus { seed-nodes = [], development = on, name = "", in-database = off, join = off, client.contact-points = [] }
             """;
         setup.AddDefaults("akka.consensus.client.session-ttl = 1h");

@@ -45,7 +45,8 @@ internal static class HostChecks
     }
 
     private static bool HasSetup(Config config) =>
-        Protections.IsVoter(config) || config.GetStringList("akka.consensus.client.contact-points").Count > 0;
+        Protections.IsVoter(config) || config.GetSwitch("akka.consensus.client-only")
+        || config.GetStringList("akka.consensus.client.contact-points").Count > 0;
 
     /// <summary>Compose and similar tools turn a variable that is not set into an empty one, which hides the value of a file.</summary>
     private static void RefuseHiddenValues(IConfigurationRoot root, IEnumerable<string> sections, string[] keys)

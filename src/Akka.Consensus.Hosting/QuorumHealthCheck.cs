@@ -50,7 +50,8 @@ internal sealed class QuorumHealthCheck : IAkkaHealthCheck
         }
         catch (Exception missing) when (missing is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
         {
-            if (consensus.JournalProblem is { } problem)
+            var outside = ClientTransports.Get(context.ActorSystem).Transport as OutsideTransport;
+            if ((consensus.JournalProblem ?? outside?.Problem) is { } problem)
                 return Result(context.Registration.FailureStatus, $"No quorum of the voters responded. {problem}", tolerated: null);
             if (!consensus.Peers.Identity.Membership.IsKnown && consensus.Peers.StandByFor is null && consensus.View.Waits is { } reason)
                 return Result(context.Registration.FailureStatus, $"This node is in no group yet. {reason}", tolerated: null);

@@ -37,7 +37,7 @@ public sealed class Consensus : IExtension
         Peers = new Peers(system, Settings);
         View = new NodeView(Settings)
         {
-            CertificateExpiry = Remoting.TcpTransport.TlsOf(system) is { } tls ? () => tls.NotAfter : null,
+            CertificateExpiry = Remoting.TcpTransport.TlsOf(system) is { NotAfter: not null } tls ? () => tls.NotAfter.Value : null,
             Foreign = Peers.Identity.Foreign,
         };
         StateMachines = StateMachineSetup.RegisteredAt(system, Settings.DataDirectory);
@@ -67,7 +67,7 @@ public sealed class Consensus : IExtension
             if (Peers.Identity.IsDrill)
                 BeginDrill(system, cluster);
         }
-        else if (Settings.ContactPoints.IsEmpty && NodeIdentity.ExistsIn(Settings.DataDirectory))
+        else if (!Settings.IsOutside && NodeIdentity.ExistsIn(Settings.DataDirectory))
         {
             // Not an error: a client may share its settings and its host with a node.
             system.ConsensusLog().Warning("This process has no name, so it does not vote, but the data directory '{0}' belongs to a node. "

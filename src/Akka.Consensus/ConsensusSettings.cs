@@ -64,6 +64,7 @@ internal sealed class ConsensusSettings
         Setup = NodeSetup.Of(system, this);
         Limits = Setup.Complete(CoreSettings.OfGroup(config));
         ContactPoints = [.. config.GetStringList("client.contact-points", [])];
+        IsClientOnly = config.GetSwitch("client-only", Section);
         RequestTimeout = Positive(config, "client.request-timeout");
         LeaveTimeout = Positive(config, "client.leave-timeout");
         ObserveInterval = Positive(config, "client.observe-interval");
@@ -196,6 +197,12 @@ internal sealed class ConsensusSettings
 
     /// <summary>Nodes through which a process outside the voters' cluster connects to it; empty in a member of that cluster.</summary>
     public ImmutableArray<string> ContactPoints { get; }
+
+    /// <summary>Whether this process takes no seat, and finds the voters in the database.</summary>
+    public bool IsClientOnly { get; }
+
+    /// <summary>Whether the voters are not members of this process's Akka cluster.</summary>
+    public bool IsOutside => IsClientOnly || !ContactPoints.IsEmpty;
 
     /// <summary>The default timeout of a request.</summary>
     public TimeSpan RequestTimeout { get; }

@@ -101,7 +101,7 @@ internal static class SettingChecks
     {
         if (settings.Environment.Length > 64 || !settings.Environment.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
             throw new ConsensusConfigurationException($"{Section}environment must have at most 64 letters, digits, '-' and '_'.");
-        if (settings.ContactPoints.IsEmpty && !settings.IsForDevelopment)
+        if (!settings.IsOutside && !settings.IsForDevelopment)
             throw new ConsensusConfigurationException($"{Section}environment requires client.contact-points. Set those, or remove it.");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Client;
 using Akka.Consensus.Tls;
 
 namespace Akka.Consensus.Cli;
@@ -13,12 +14,18 @@ internal sealed record Access(IReadOnlyList<Address> Contacts, Config Tls)
     /// <summary>The name of the group.</summary>
     public string Group { get; init; } = LockClientSettings.AnyGroup;
 
+    /// <summary>Has the voters' addresses and keys; null if no connection string is given.</summary>
+    public ClientDatabase? Database { get; init; }
+
     /// <summary>Says for each contact why it does not answer, and what to do.</summary>
-    public string Explain(Func<Address, string?> problemOf)
+    public string Explain(IConnection connection)
     {
-        var contacts = Contacts.Select(contact => (Contact: contact, Problem: problemOf(contact))).ToList();
-        var remedy = contacts.Exists(c => c.Problem is null)
-            ? "Check that a majority of the nodes is running"
+        if (Database?.Problem is { } problem)
+            return problem;
+        var tried = Database is { FindsVoters: true } ? connection.Nodes : Contacts;
+        var contacts = tried.Select(contact => (Contact: contact, Problem: connection.FindProblem(contact))).ToList();
+        var remedy = contacts.Exists(c => c.Problem is null) ? "Check that a majority of the nodes is running"
+            : Database is { FindsVoters: true } ? "If this host cannot reach these addresses, open a tunnel, and name it in --contact"
             : "Use --contact to name other nodes";
         return $"{string.Join(' ', contacts.Select(c => $"Tried {c.Contact}: {c.Problem ?? "The node responds."}"))} {remedy}.";
     }
@@ -37,11 +44,13 @@ internal sealed class AccessOptions
     private const string TlsScheme = "akka.ssl.tcp";
 
     private readonly TlsOptions _tls = new();
+    private readonly DatabaseOptions _database = new();
 
     private readonly Option<string[]> _contact = new("--contact")
     {
         Description = "A node of the cluster, as HOST:PORT or an Akka address. A tunnel or a Service works too. Repeatable, or "
-            + $"with commas. A node that is down is skipped [default: ${Variable}, else the three local nodes of `up`]",
+            + $"with commas. A node that is down is skipped [default: ${Variable}, else the voters in the database, else "
+            + "the three local nodes of `up`]",
         HelpName = "ADDRESS",
     };
 
@@ -55,33 +64,55 @@ internal sealed class AccessOptions
     public static AccessOptions Of(Command command)
     {
         var options = new AccessOptions();
+        command.Options.Add(options._database.File);
         command.Options.Add(options._contact);
         command.Options.Add(options._group);
         options._tls.AddTo(command);
         return options;
     }
 
-    /// <exception cref="CliException">A contact is not an address, or has the wrong protocol.</exception>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="waitsForDatabase">Whether the command outlasts a database that cannot be used, or has no group yet.</param>
+    /// <exception cref="CliException">A contact is not an address or has the wrong protocol, or the database cannot be used.</exception>
     /// <exception cref="ConsensusConfigurationException">A certificate cannot be used.</exception>
-    public Access From(ParseResult parsed)
+    public Access From(ParseResult parsed, bool waitsForDatabase = false)
     {
         var (tls, nameOf) = TlsOptions.Choose(_tls.Given(parsed), configured: Config.Empty, Environment.GetEnvironmentVariable);
         TlsSettings.RequireUsable(tls, nameOf);
-        return new Access(Contacts(parsed.GetValue(_contact), tls.IsEmpty ? PlainScheme : TlsScheme), tls)
-        {
-            Group = parsed.GetValue(_group) is { Length: > 0 } group ? group : LockClientSettings.AnyGroup,
-        };
+        var (group, named) = (parsed.GetValue(_group) is { Length: > 0 } given ? given : null, Named(parsed.GetValue(_contact)));
+        var database = _database.Open(parsed, group ?? LockClientSettings.UsualGroup, !tls.IsEmpty, findsVoters: named.Length == 0);
+        var found = database is null || (waitsForDatabase && named.Length == 0) ? [] : Find(database, waitsForDatabase);
+        var isPlain = tls.IsEmpty && (database is null || found is [{ Protocol: PlainScheme }, ..]);
+        var scheme = isPlain ? PlainScheme : TlsScheme;
+        IReadOnlyList<Address> contacts = named.Length > 0 ? [.. named.Select(text => Parse(text, scheme))]
+            : database is not null ? found
+            : [.. LocalCluster.Default.Contacts.Select(c => c.WithProtocol(scheme))];
+        return new Access(contacts, tls) { Group = group ?? LockClientSettings.AnyGroup, Database = database };
     }
 
-    private static IReadOnlyList<Address> Contacts(string[]? given, string scheme)
+    private static IReadOnlyList<Address> Find(ClientDatabase database, bool toleratesFailure)
+    {
+        try
+        {
+            return database.Find(ClusterQuery.Patience);
+        }
+        catch (IOException) when (toleratesFailure)
+        {
+            return [];
+        }
+        catch (IOException failure)
+        {
+            throw new CliException($"{failure.Message} {DatabaseOptions.Remedy}", ExitCodes.Unavailable);
+        }
+    }
+
+    private static string[] Named(string[]? given)
     {
         var texts = (given is { Length: > 0 } ? string.Join(',', given) : Terminal.Variable(Variable))
             ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        if (given is { Length: > 0 } && texts is [])
-            throw new CliException("--contact is empty. Give an address such as 127.0.0.1:4053.", ExitCodes.Usage);
-        return texts is { Length: > 0 }
-            ? [.. texts.Select(text => Parse(text, scheme))]
-            : [.. LocalCluster.Default.Contacts.Select(c => c.WithProtocol(scheme))];
+        return given is { Length: > 0 } && texts is []
+            ? throw new CliException("--contact is empty. Give an address such as 127.0.0.1:4053.", ExitCodes.Usage)
+            : texts ?? [];
     }
 
     private static Address Parse(string text, string scheme)
@@ -93,8 +124,8 @@ internal sealed class AccessOptions
         if (address.Protocol == scheme)
             return address;
         throw new CliException(scheme == TlsScheme
-            ? $"With a certificate, the contact {text} must begin with {TlsScheme}://."
+            ? $"With TLS, the contact {text} must begin with {TlsScheme}://."
             : $"Without TLS, the contact {text} must begin with {PlainScheme}://. A cluster with TLS needs --certificate, --key and "
-                + "--authority.", ExitCodes.Usage);
+                + $"--authority, or its database in {DatabaseOptions.Variable}.", ExitCodes.Usage);
     }
 }

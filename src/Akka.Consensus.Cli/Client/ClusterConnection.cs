@@ -34,14 +34,25 @@ internal sealed class ClusterConnection : IConnection
     {
         var points = string.Join(", ", access.Contacts.Select(c => $"\"{c}\""));
         var config = ConfigurationFactory.ParseString($$"""
-            akka.remote.dot-netty.tcp { hostname = "{{OwnAddress(access.Contacts)}}", port = 0 }
             akka.consensus.client.contact-points = [{{points}}]
             akka.consensus.group = {{SettingValues.Quoted(access.Group)}}
             {{times?.Configuration}}
             """);
-        return new ClusterConnection(ActorSystem.Create(access.Contacts[0].System,
-            HoconFiles.Stack(config, access.Tls, Warnings, HoconFiles.Client())));
+        var complete = HoconFiles.Stack(config, access.Tls, Warnings, HoconFiles.Client());
+        if (access.Database is null)
+        {
+            Config listens = $"akka.remote.dot-netty.tcp {{ hostname = \"{OwnAddress(access.Contacts)}\", port = 0 }}";
+            return new ClusterConnection(ActorSystem.Create(access.Contacts[0].System, listens.WithFallback(complete)));
+        }
+
+        // The key admits this process everywhere, so it must not listen on a port without protection.
+        Config outside = access.Contacts.Count == 0 ? "akka.consensus { in-database = on, client-only = on }" : Config.Empty;
+        var setup = BootstrapSetup.Create().WithConfig(HoconFiles.Stack("akka.actor.provider = local", outside, complete))
+            .And(access.Database);
+        return new ClusterConnection(ActorSystem.Create(LocalCluster.SystemName, setup));
     }
+
+    public IReadOnlyList<Address> Nodes => ((OutsideTransport)ClientTransports.Get(_system).Transport).Nodes.All;
 
     public string? FindProblem(Address contact) => new NodeGateway(_system, contact).Problem;
 

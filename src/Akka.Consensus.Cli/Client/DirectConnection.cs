@@ -13,12 +13,15 @@ internal sealed class DirectConnection : IConnection
     /// <summary>Starts the client. Only the first request shows whether the cluster can be reached.</summary>
     public DirectConnection(Access access, ClientTimes times)
     {
-        var tls = access.Tls.IsEmpty ? null : TlsHandshake.Create(access.Tls, Failures.Warn, OwnThreads.Deadlines);
-        _client = new DirectClient(access.Contacts, times.Settings with { Group = access.Group }, tls, Failures.Warn);
+        var tls = access.Tls.IsEmpty ? access.Database?.Keys : TlsHandshake.Create(access.Tls, Failures.Warn, OwnThreads.Deadlines);
+        tls?.Warn = Failures.Warn;
+        _client = new DirectClient(access.Contacts, times.Settings with { Group = access.Group }, tls, Failures.Warn, access.Database);
         Locks = new ReplicatedLocks(_client.Session);
     }
 
     public IReplicatedLocks Locks { get; }
+
+    public IReadOnlyList<Address> Nodes => _client.Nodes;
 
     public Locks.Session.SessionClient Session => _client.Session;
 

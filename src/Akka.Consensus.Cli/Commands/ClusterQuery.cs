@@ -39,7 +39,7 @@ internal static class ClusterQuery
         }
         catch (ConsensusUnavailableException unavailable)
         {
-            throw new CliException($"{unavailable.Message.TrimEnd('.')}. {access.Explain(connection.FindProblem)}", ExitCodes.Unavailable);
+            throw new CliException($"{unavailable.Message.TrimEnd('.')}. {access.Explain(connection)}", ExitCodes.Unavailable);
         }
         catch (UnauthorizedAccessException refused)
         {

@@ -16,6 +16,8 @@ internal static class HealthCommand
 
     private static async Task<int> RunAsync(Access access, bool json)
     {
+        if (access.Contacts.Count == 0)
+            throw new CliException(access.Database!.Problem!, ExitCodes.Unavailable);
         var nodes = await ClusterQuery.AskAsync(access, (connection, stop) =>
             Task.WhenAll(access.Contacts.Select(contact => NodeHealth.OfAsync(connection.System, contact, stop))));
         if (json)

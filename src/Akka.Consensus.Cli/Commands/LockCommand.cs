@@ -87,7 +87,7 @@ internal static class LockCommand
             var wanted = mode == LockMode.Permits
                 ? connection.Locks.GetSemaphore(name, permits, options: options)
                 : connection.Locks.Get(name, options with { Mode = mode });
-            var acquisition = new Acquisition(connection.Locks, wanted, wait, () => access.Explain(connection.FindProblem));
+            var acquisition = new Acquisition(connection.Locks, wanted, wait, () => access.Explain(connection));
             await using var held = await acquisition.RunAsync(relay.Received);
             var end = await guard.RunAsync(new GuardOrder(program, run[1..], held.Token.ToString()), LimitsAsync(held, ttl.Length), relay);
             if (end.WasStopped || held.State == LockState.Lost)

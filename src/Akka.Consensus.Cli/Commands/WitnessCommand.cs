@@ -12,7 +12,8 @@ internal static class WitnessCommand
         Run it on the application's host and as its user: as a sidecar with the same volume, or as a second systemd unit. It needs no
         operator secret. If it is missing or slow, a session expires as usual. A lock's delay applies either way.
 
-        Example:
+        Examples:
+          akka-consensus witness /run/shop --database-file /run/secrets/database
           akka-consensus witness /run/shop --contact shop-peers:4053
         """;
 
@@ -23,7 +24,7 @@ internal static class WitnessCommand
         var folder = new Argument<string>("FOLDER") { Description = "The application's akka.consensus.witness-dir." };
         var command = new Command("witness", "Free the locks of a crashed process immediately, until Ctrl+C.") { folder };
         var access = AccessOptions.Of(command);
-        command.SetAction(parsed => RunAsync(parsed.GetRequiredValue(folder), access.From(parsed)));
+        command.SetAction(parsed => RunAsync(parsed.GetRequiredValue(folder), access.From(parsed, waitsForDatabase: true)));
         return command;
     }
 
@@ -69,7 +70,7 @@ internal static class WitnessCommand
         var request = new Acquire($"{ClusterLocks.Prefix}witness/{Guid.NewGuid():n}", Waits: true);
         var acquiring = connection.Session.AcquireAsync(request, LockOptions.Default, timeout: null, queued: null, stop);
         if (await Task.WhenAny(acquiring, Task.Delay(ClusterQuery.Patience, CancellationToken.None)) != acquiring)
-            Failures.Warn($"No quorum responds yet. {access.Explain(connection.FindProblem)}");
+            Failures.Warn($"No quorum responds yet. {access.Explain(connection)}");
         if ((await acquiring).Handle is not { } handle)
             return;
         await handle.ReleaseAsync(stop);

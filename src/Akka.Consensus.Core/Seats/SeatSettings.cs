@@ -28,6 +28,11 @@ internal sealed record SeatSettings(TimeSpan TakeoverWait, double ClockDrift)
     /// <summary>The time between two counts of all rows of a seat.</summary>
     public TimeSpan AuditInterval => 6 * Patience;
 
+    /// <summary>How long a key outlasts its last renewal. A process that loses the database gives up its seat before its key.</summary>
+    public TimeSpan KeyLifetime => 2 * TakeoverWait;
+
+    public TimeSpan KeyRenewInterval => KeyLifetime / 6;
+
     public CommitTimes Commits { get; init; } = new();
 
     /// <summary>For how long after a check a process may send writes (rule 13). The next check has ended by then.</summary>

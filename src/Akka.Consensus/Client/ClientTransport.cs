@@ -51,7 +51,7 @@ internal sealed class ClientTransports : IExtension
         var consensus = Consensus.Get(system);
         var settings = consensus.Settings;
         consensus.View.HasClient = true;
-        if (settings.ContactPoints.IsEmpty)
+        if (!settings.IsOutside)
         {
             return system.Settings.HasCluster
                 ? new ClientTransports(new MemberTransport(consensus.Peers, settings, text => system.ConsensusLog().Error("{0}", text)))

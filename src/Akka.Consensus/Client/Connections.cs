@@ -65,7 +65,7 @@ internal sealed class Connections(TlsHandshake? tls, Action<object> post)
         {
             if (_associations.TryGetValue(node, out var association) || _isClosed)
                 return association;
-            association = _associations[node] = new Association(node, tls, post);
+            association = _associations[node] = new Association(node, tls?.Covers(node) == true ? tls : null, post);
             association.Start();
             return association;
         }

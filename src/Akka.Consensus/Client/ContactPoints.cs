@@ -4,7 +4,7 @@ using NodeAddress = Akka.Actor.Address;
 namespace Akka.Consensus.Client;
 
 /// <summary>
-/// The nodes through which a process outside the cluster reaches it: the configured contact points, which are permanent, and the last known
+/// The nodes through which a process outside the cluster reaches it: the contact points, and the last known
 /// locations of the voters. A node that does not answer is skipped, and retried periodically. Not thread-safe.
 /// </summary>
 /// <remarks>
@@ -90,6 +90,16 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
         return _voters.Where(v => v.Value == node).Select(v => (NodeId?)v.Key).FirstOrDefault();
     }
 
+    /// <summary>Replaces the contact points. A former one stays known while a voter runs there.</summary>
+    public void Replace(IEnumerable<NodeAddress> found)
+    {
+        _contacts.Clear();
+        _contacts.UnionWith(found);
+        foreach (var contact in _contacts)
+            _states.TryAdd(contact, new ContactState());
+        ForgetUnused();
+    }
+
     /// <summary>Updates the voters' locations. Previous locations are removed, except the configured contact points.</summary>
     public void Learn(IEnumerable<KeyValuePair<NodeId, NodeAddress>> named)
     {
@@ -103,6 +113,11 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
         // A replaced voter is forgotten when it has stopped. Until then it may be the only node that answers.
         foreach (var former in _voters.Where(v => !_states[v.Value].HasAnswered).Select(v => v.Key).Except(voters.Keys).ToList())
             _voters.Remove(former);
+        ForgetUnused();
+    }
+
+    private void ForgetUnused()
+    {
         foreach (var gone in _states.Keys.Where(w => !_contacts.Contains(w) && !_voters.ContainsValue(w)).ToList())
             _states.Remove(gone);
     }

@@ -53,14 +53,22 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
     }
 
     /// <summary>The node for a message to a voter, or to <see cref="LockClient.AnyNode"/>.</summary>
-    public NodeAddress Choose(NodeId voter)
+    /// <returns>Null while the database has named no node.</returns>
+    public NodeAddress? Choose(NodeId voter)
     {
         var isAny = voter == LockClient.AnyNode;
         lock (_lock)
         {
             _hasMissed |= !isAny && !_contactPoints.Knows(voter);
-            return _contactPoints.Choose(Clock.Now, isAny ? null : voter);
+            return _contactPoints.All.Count == 0 ? null : _contactPoints.Choose(Clock.Now, isAny ? null : voter);
         }
+    }
+
+    /// <inheritdoc cref="ContactPoints.Replace"/>
+    public void ReplaceContacts(IEnumerable<NodeAddress> found)
+    {
+        lock (_lock)
+            _contactPoints.Replace(found);
     }
 
     /// <summary>A node of another group gets no commands, which it would carry out. Questions find out when it is ours again.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Serialization;
+using Akka.Event;
 
 namespace Akka.Consensus.Client;
 
@@ -10,6 +11,9 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
     private readonly string _path = Context.Self.Path.ToStringWithoutAddress();
     private readonly OutsideTransport _transport;
     private readonly VoterSearch _search;
+
+    // Null once a node has responded, or the log has said why none does.
+    private TimeSpan? _warnAt = Clock.Now + Consensus.Get(Context.System).Settings.RequestTimeout;
 
     public VoterFinder(OutsideTransport transport)
     {
@@ -43,7 +47,18 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
             _transport.Connections?.Tick(_transport.Nodes.All);
             _transport.Bypass?.Tick(_path);
             _search.Tick();
+            WarnIfNeverReached();
         }
+    }
+
+    /// <summary>A call can only report that no quorum has responded.</summary>
+    private void WarnIfNeverReached()
+    {
+        if (_warnAt is null || (Clock.Now < _warnAt && !_transport.Nodes.IsAnyReachable))
+            return;
+        _warnAt = null;
+        if (_transport.Problem is { } problem)
+            Context.System.ConsensusLog().Warning("This client has not reached a voter yet, and keeps trying. {0}", problem);
     }
 }
 

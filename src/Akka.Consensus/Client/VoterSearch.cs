@@ -34,7 +34,7 @@ internal sealed class VoterSearch(KnownNodes nodes, Action<NodeAddress, Packet> 
         else if (nodes.TakeMissed() || Clock.Now >= _refreshAt)
         {
             _refreshAt = Clock.Now + RefreshInterval;
-            Ask([nodes.Choose(LockClient.AnyNode), .. nodes.TakeSilent()]);
+            Ask([nodes.Choose(LockClient.AnyNode)!, .. nodes.TakeSilent()]);
         }
     }
 

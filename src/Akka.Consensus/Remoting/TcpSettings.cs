@@ -21,6 +21,9 @@ namespace Akka.Consensus.Remoting;
 internal sealed record TcpSettings(string Hostname, int Port, string PublicHostname, int? PublicPort, int MaxFrameSize,
     TimeSpan ConnectTimeout, int Backlog)
 {
+    /// <summary>Our own key in the transport's section. It suits only a node whose peers read its port from the database.</summary>
+    public const string PrefersPortKey = "consensus-port-is-preferred";
+
     // The Linux socket option TCP_USER_TIMEOUT, for which .NET has no name.
     private const int TcpUserTimeout = 18;
 
@@ -39,6 +42,9 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
 
     /// <summary>Whether a name's IPv6 addresses come first.</summary>
     public bool UsesIpv6 { get; init; }
+
+    /// <summary>Whether any free port will do if <see cref="Port"/> is in use.</summary>
+    public bool PrefersPort { get; private init; }
 
     private bool IsDualMode { get; init; }
 
@@ -70,6 +76,7 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
                 config.GetInt("backlog", 4096))
         {
             IsBigEndian = ReadByteOrder(config),
+            PrefersPort = config.GetBoolean(PrefersPortKey, false),
             IsDualMode = !config.GetBoolean("enforce-ip-family", false),
             NoDelay = config.GetBoolean("tcp-nodelay", true),
             KeepAlive = config.GetBoolean("tcp-keepalive", true),
@@ -107,6 +114,11 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
             socket.Bind(where);
             socket.Listen(Backlog);
             return socket;
+        }
+        catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse && PrefersPort && where.Port != 0)
+        {
+            socket.Dispose();
+            return Listen(new IPEndPoint(where.Address, 0));
         }
         catch
         {

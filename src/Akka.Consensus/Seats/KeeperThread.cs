@@ -82,7 +82,10 @@ internal sealed class KeeperThread
     /// <summary>Why this process or its group cannot go on; null if they can.</summary>
     public string? Problem => Read(holder => holder.Failure is { } failure
         ? $"This process cannot use the table of seats, and keeps trying. {failure}"
-        : holder.DescribeWait());
+        : holder.DescribeWait() ?? CutOff);
+
+    /// <summary>Why the node lacks a replica that it needs; null if it does not. See <see cref="PeerReach"/>.</summary>
+    public string? CutOff { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The loss of rows that the table records; null for none.</summary>
     public string? RecordedLoss => Read(holder => holder.View.Table.Loss) is { } loss ? LossReport.Of(loss) : null;

@@ -14,6 +14,7 @@ internal sealed class OwnSeat : IDisposable
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _disposed = new();
     private volatile KeeperThread? _keeper;
+    private volatile KeyHandshake? _keys;
     private volatile bool _isClaimed;
     private volatile bool _isOver;
 
@@ -33,14 +34,18 @@ internal sealed class OwnSeat : IDisposable
     public static OwnSeat? In(Config config) =>
         config.GetValue("akka.consensus.node-id")?.Values is [Carrier { Seat: { _isClaimed: false } seat }] ? seat : null;
 
-    /// <summary>The node's name, id and data directory. The id carries this object.</summary>
+    /// <summary>The node's name, id and data directory, and its TLS if it has keys. The id carries this object.</summary>
     public Config ToConfig() => UnlessOver(() =>
     {
         var seat = _keeper!.Chosen.Result;
         Config config = $"name = {Quoted(seat.Name)}, node-id = none, data-dir = {Quoted(Path.Combine(_keeper.Folder, seat.Name))}";
         config.GetValue("node-id").NewValue(new Carrier(this) { Value = seat.Id.Value });
-        return config.Root.AtKey("consensus").Root.AtKey("akka");
+        var own = config.Root.AtKey("consensus").Root.AtKey("akka");
+        return _keys is null ? own : own.WithFallback(_keys.ToConfig()).WithFallback(DatabaseTrust.Transport);
     });
+
+    /// <summary>Publishes this process's key, until the seat is released.</summary>
+    public void Protect(KeyHandshake keys) => UnlessOver(() => _keys = keys).Start();
 
     public KeeperThread Keep(Func<KeeperThread> start) => UnlessOver(() => _keeper = start());
 
@@ -79,7 +84,8 @@ internal sealed class OwnSeat : IDisposable
         lock (_gate)
             _isOver = true;
         _keeper?.Release(limit);
-        _keeper = null;
+        _keys?.Close();
+        (_keeper, _keys) = (null, null);
     }
 
     public void Dispose()

@@ -97,6 +97,17 @@ internal sealed class SeatDatabase : IDisposable
         _snapshotLink.CloseIfIdle();
     }
 
+    /// <summary>The same for all connections, in a process without a seat.</summary>
+    public void CloseAllIdleConnections()
+    {
+        _seatsLink.CloseIfIdle();
+        CloseIdleConnections();
+    }
+
+    /// <summary>A runner for a thread that uses only one of the two tables.</summary>
+    public StatementRunner RunnerFor(SeatRows rows, Lock gate) =>
+        new(rows, rows) { Gate = gate, Inspect = Inspect, Interceptor = Interceptor };
+
     /// <inheritdoc cref="StatementRunner.Inspect"/>
     /// <exception cref="IOException">It has failed.</exception>
     public void Inspect(Statement statement)
@@ -135,7 +146,7 @@ internal sealed class SeatDatabase : IDisposable
     }
 
     /// <summary>An operator may have discarded a group by deleting only its rows, so this is no reason to refuse.</summary>
-    private string? FindFormerSnapshots() => Journal.HasRows(_prefix) || !_snapshots.HasRows(_prefix) ? null
+    private string? FindFormerSnapshots() => Journal.HasRows(_prefix) || !_snapshots.HasRows(_prefix + Seat.StreamPrefix) ? null
         : "The database has snapshots of a former group with this name, but none of its journal rows. A new, empty group begins. If you "
             + "have not discarded the former one, a clean-up job has probably deleted its rows. Then restore the database.";
 }

@@ -18,6 +18,8 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
 
     private readonly ILoggingAdapter _log = system.ConsensusLog("seat");
     private readonly Episode _failure = new();
+    private readonly Episode _cutOff = new();
+    private readonly PeerReach _reach = new(system.Provider.DefaultAddress);
     private NodeAddress[] _found = [];
     private string? _loss;
     private TimeSpan? _progressAt;
@@ -100,7 +102,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
 
     private void Meet(List<Seat> seats)
     {
-        var found = new List<NodeAddress>();
+        var found = new List<(Seat Seat, NodeAddress Address)>();
 
         // While this process waits, its own id still runs elsewhere.
         foreach (var seat in seats.Where(seat => seat.Id != consensus.Settings.NodeId))
@@ -113,7 +115,7 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
                 continue;
             }
 
-            found.Add(address);
+            found.Add((seat, address));
             Peers.Routes.Gates.Contacts!.Add(address);
             Peers.AddJoined(seat.Id);
 
@@ -123,9 +125,22 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         }
 
         // The node of a released seat stays a member for a while. Akka would log an error for each attempt to reach its former address.
-        foreach (var gone in _found.Except(found))
+        foreach (var gone in _found.Except(found.Select(peer => peer.Address)))
             Peers.Routes.Gates.Contacts!.Remove(gone);
-        _found = [.. found];
-        Peers.Discovery.Found = new FoundPeers([.. found], Search.Complete);
+        _found = [.. found.Select(peer => peer.Address)];
+        Peers.Discovery.Found = new FoundPeers([.. _found], Search.Complete);
+        CheckReach(found);
+    }
+
+    /// <summary>A newcomer must reach the voters, and the leader must reach each newcomer. Other pairs need not talk.</summary>
+    private void CheckReach(List<(Seat Seat, NodeAddress Address)> peers)
+    {
+        var (now, status, voters) = (Clock.Now, Status, keeper.Read(holder => holder.View.Table.Voters));
+        keeper.CutOff = _reach.Update(now, peers.ConvertAll(peer =>
+            (peer.Seat.Id, peer.Address, Peers.Book.IsHeardAt(now, peer.Address), !peer.Seat.IsStopping && IsNeeded(peer.Seat.Id))));
+        if (_cutOff.IsDue(now, keeper.CutOff is not null, TimeSpan.Zero))
+            _log.Warning("{0}", keeper.CutOff);
+
+        bool IsNeeded(Core.NodeId id) => status.Leads ? !status.Membership.UsedIds.Contains(id) : status.LacksQuorum && voters.Contains(id);
     }
 }

@@ -42,7 +42,8 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatDatabase databas
         seat ??= new OwnSeat(Environment.ProcessId == 1 ? Environment.Exit : null);
 
         // A connection attempt cannot be cancelled, and may take longer than the process has to stop.
-        var choice = Task.Factory.StartNew(new SeatStart(settings, database, seat, waitsForDatabase).Choose, CancellationToken.None,
+        var start = new SeatStart(settings, database, seat, waitsForDatabase);
+        var choice = Task.Factory.StartNew(() => start.Choose(hasKeys: DatabaseTrust.Applies(config)), CancellationToken.None,
             TaskCreationOptions.LongRunning, TaskScheduler.Default);
         Task.WaitAny(choice, seat.Disposed);
         if (seat.UnlessOver(() => choice.IsFaulted))
@@ -51,7 +52,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatDatabase databas
         return seat;
     }
 
-    private void Choose()
+    private void Choose(bool hasKeys)
     {
         KeeperThread? keeper = null;
         try
@@ -65,6 +66,8 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatDatabase databas
                 TransactionStreams = [.. holders.Select(role => RoleActor.PersistenceOf(settings.Group, role).Id)],
             };
             keeper = seat.Keep(() => new KeeperThread(database, times, settings.DataDirectory, settings.Group));
+            if (hasKeys)
+                seat.Protect(new KeyHandshake(database, times, isClient: false));
             while (!seat.IsOver && Task.WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
             seat.Warnings.AddRange(_reports.Summary);

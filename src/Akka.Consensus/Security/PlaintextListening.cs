@@ -18,7 +18,7 @@ internal static class PlaintextListening
     /// Rejects a configuration in which a node listens beyond its own host without mutual TLS, unless
     /// <c>akka.consensus.allow-plaintext</c> is on. Both <c>akka.consensus.tls</c> and Akka's own TLS count, the latter only if it requires
     /// and validates the peer's certificate. A voter also needs the group key and the operator secret, because clients have
-    /// certificates too.
+    /// certificates too. A node with <see cref="DatabaseTrust"/> needs none of them.
     /// </summary>
     /// <param name="system">The complete configuration of an ActorSystem that uses Akka.Remote.</param>
     /// <exception cref="ConsensusConfigurationException">The configuration is rejected. The message says what to set.</exception>
@@ -29,7 +29,7 @@ internal static class PlaintextListening
     {
         TransportCheck.Require(system);
         var hasTls = TlsSettings.Create(system) is not null;
-        if (system.GetSwitch(AllowKey))
+        if (system.GetSwitch(AllowKey) || DatabaseTrust.Applies(system))
             return;
         foreach (var transport in TransportCheck.Enabled(system))
         {

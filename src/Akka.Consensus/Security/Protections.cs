@@ -37,7 +37,8 @@ internal static class Protections
 
     /// <summary>Whether the settings are those of a node, which votes or may be asked to.</summary>
     public static bool IsVoter(Config system) => system.GetString($"{Section}.node-id", "") is [_, ..]
-        || system.GetString($"{Section}.name", "") is [_, ..] || system.GetSwitch($"{Section}.in-database");
+        || system.GetString($"{Section}.name", "") is [_, ..]
+        || (system.GetSwitch($"{Section}.in-database") && !system.GetSwitch($"{Section}.client-only"));
 
     /// <summary>Whether a key below <c>akka.consensus</c> is that of a protection which is not in effect.</summary>
     public static bool IsMissing(Config system, string key) => key switch

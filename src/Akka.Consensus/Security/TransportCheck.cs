@@ -25,14 +25,17 @@ internal static class TransportCheck
         Require(config);
 
         // A fallback that was added after the start may name a transport that does not run.
-        if (TlsSettings.Create(config) is not null && !address.Protocol.EndsWith("ssl.tcp", StringComparison.Ordinal))
-            throw Ignored(config, Enabled(config)[0]);
+        var (hasCertificate, hasKeys) = (TlsSettings.Create(config) is not null, DatabaseTrust.Applies(config));
+        if ((hasCertificate || hasKeys) && !address.Protocol.EndsWith("ssl.tcp", StringComparison.Ordinal))
+            throw hasCertificate ? Ignored(config, Enabled(config)[0]) : Seats.SeatSetup.NotChosen();
         string[] seeds = [.. config.GetStringList("akka.cluster.seed-nodes", []), .. config.GetStringList("akka.consensus.seed-nodes", [])];
-        if (TlsSettings.Create(config) is not null && seeds is [var first, ..]
+        if ((hasCertificate || hasKeys) && seeds is [var first, ..]
             && seeds.All(seed => seed.StartsWith("akka.tcp:", StringComparison.Ordinal)))
         {
-            throw new ConsensusConfigurationException(
-                $"akka.cluster.seed-nodes has '{first}', but akka.consensus.tls is set. Begin each address with '{address.Protocol}://'.");
+            throw new ConsensusConfigurationException($"akka.cluster.seed-nodes has '{first}', but " + (hasCertificate
+                ? $"akka.consensus.tls is set. Begin each address with '{address.Protocol}://'."
+                : "replicas with seats use TLS. Remove the seed nodes. To join a running cluster without TLS, set "
+                    + "akka.consensus.allow-plaintext."));
         }
     }
 
@@ -53,9 +56,13 @@ internal static class TransportCheck
     /// <summary>Whether a transport's section enables Akka's own TLS.</summary>
     public static bool HasAkkasTls(Config system, string transport) => system.GetBoolean($"{transport}.enable-ssl", false);
 
-    /// <summary>Whether <c>akka.consensus.tls</c> is the only TLS that is set. Akka's transport does not read it.</summary>
-    public static bool NeedsOurs(Config system) =>
-        system.GetString($"{TlsSettings.Section}.certificate", "") is [_, ..] && !HasAkkasTls(system, Usual);
+    public static bool HasCertificate(Config system) => system.GetString($"{TlsSettings.Section}.certificate", "") is [_, ..];
+
+    /// <summary>Whether the only TLS is that of <c>akka.consensus.tls</c>, or of the database's keys. Akka's transport has neither.</summary>
+    public static bool NeedsOurs(Config system) => (HasCertificate(system) && !HasAkkasTls(system, Usual)) || DatabaseTrust.Applies(system);
+
+    /// <summary>Whether the only transport is Akka's default one, or ours in its place.</summary>
+    public static bool IsUsual(Config system) => Enabled(system) is [Usual] && (IsOurs(system, Usual) || IsAkkas(system, Usual));
 
     /// <summary>Whether a transport is Akka's own, and admits only peers with a certificate that it has validated.</summary>
     /// <param name="system">The ActorSystem's configuration.</param>
@@ -63,7 +70,7 @@ internal static class TransportCheck
     /// <param name="setup">Akka's TLS settings that were given in code; null if there are none.</param>
     public static bool HasAkkasMutualTls(Config system, string transport, DotNettySslSetup? setup)
     {
-        if (!HasAkkasTls(system, transport) || system.GetString($"{transport}.transport-class", AkkasClass).Split(',')[0] != AkkasClass)
+        if (!HasAkkasTls(system, transport) || !IsAkkas(system, transport))
             return false;
         var ssl = $"{transport}.ssl";
         var isMutual = system.GetBoolean($"{ssl}.require-mutual-authentication", true)
@@ -77,6 +84,9 @@ internal static class TransportCheck
         return setup.RequireMutualAuthentication && (!setup.SuppressValidation || setup.CustomValidator is not null)
             && (isMutual || !namesCertificate);
     }
+
+    private static bool IsAkkas(Config system, string transport) =>
+        system.GetString($"{transport}.transport-class", AkkasClass).Split(',')[0] == AkkasClass;
 
     private static bool IsOurs(Config system, string transport) =>
         Type.GetType(system.GetString($"{transport}.transport-class", ""), throwOnError: false) == typeof(TcpTransport);

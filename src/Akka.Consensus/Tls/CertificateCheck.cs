@@ -74,6 +74,8 @@ internal sealed class CertificateCheck
         var status = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, s) => all | s.Status);
         if ((status & Foreign) != 0)
         {
+            if (ProcessKey.IsClaimedBy(certificate))
+                return "it has no certificate of a CA, but a key that it publishes in its database. Set akka.consensus.tls on all or none";
             return CertificateFiles.IsRoot(certificate)
                 ? $"{Of(certificate)} is self-signed, and not issued by the CA in {_settings.AuthoritySource.Place}"
                 : $"{Of(certificate)} was issued by '{certificate.Issuer}', and not by the CA in {_settings.AuthoritySource.Place}";

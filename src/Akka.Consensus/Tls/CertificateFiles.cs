@@ -20,6 +20,15 @@ internal static class CertificateFiles
         return problem is null ? certificate : throw settings.CertificateSource.Unusable(problem);
     }
 
+    /// <summary>On Windows, TLS needs a key from a system key store. There, the given certificate is disposed.</summary>
+    public static X509Certificate2 ForTls(X509Certificate2 certificate)
+    {
+        if (!OperatingSystem.IsWindows())
+            return certificate;
+        using (certificate)
+            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+    }
+
     /// <summary>Reads all certificates in the file of this process's own. Issuers put their intermediate certificates there.</summary>
     /// <exception cref="ConsensusConfigurationException">The file cannot be read.</exception>
     public static X509Certificate2Collection ReadChain(TlsSettings settings) =>
@@ -51,15 +60,9 @@ internal static class CertificateFiles
                 : throw settings.KeySource.Unusable("has no private key in PEM format");
         }
 
-        var certificate = settings.Password.Length > 0
+        return ForTls(settings.Password.Length > 0
             ? X509Certificate2.CreateFromEncryptedPem(pem, key, settings.Password)
-            : X509Certificate2.CreateFromPem(pem, key);
-        if (!OperatingSystem.IsWindows())
-            return certificate;
-
-        // On Windows, TLS needs a key from a system key store.
-        using (certificate)
-            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+            : X509Certificate2.CreateFromPem(pem, key));
     }
 
     private static X509Certificate2Collection ReadAllPem(string pem)

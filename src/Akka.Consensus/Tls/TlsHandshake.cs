@@ -1,54 +1,58 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 using Akka.Consensus.Threads;
 
 namespace Akka.Consensus.Tls;
 
-/// <summary>
-/// Performs the mutual TLS handshake of a connection, using <see cref="CertificateCheck"/>. Logs each refused peer in one line.
-/// Thread-safe.
-/// </summary>
-internal sealed class TlsHandshake
+/// <summary>Performs the mutual TLS handshake of a connection. Logs each refused peer in one line. Thread-safe.</summary>
+internal abstract class TlsHandshake
 {
-    private readonly Certificates _certificates;
-    private readonly Action<string> _warn;
+    private const string CarrierKey = "akka.remote.dot-netty.tcp.consensus-handshake";
 
     // A refused peer tries again, from another port.
     private readonly LogLimit _refusals = new(maxSubjects: 256);
 
-    private TlsHandshake(Certificates certificates, Action<string> warn) => (_certificates, _warn) = (certificates, warn);
+    /// <summary>Logs a warning.</summary>
+    public Action<string> Warn { private get; set; } = _ => { };
 
-    /// <summary>When this process's certificate or one of its issuers expires, in local time.</summary>
-    public DateTime NotAfter => _certificates.Current.FirstToExpire.NotAfter;
+    /// <summary>When this process's certificate or one of its issuers expires, in local time; null for never.</summary>
+    public virtual DateTime? NotAfter => null;
 
     /// <summary>Sentences that say why this process accepts no connection, and what to do; null while its certificates are valid.</summary>
-    public string? Expired => _certificates.Current.FirstToExpire is var first && first.NotAfter < DateTime.Now
-        ? $"The TLS certificate '{first.Subject}' expired on {first.NotAfter.ToUniversalTime():u}, so new connections fail. Renew it."
-        : null;
+    public virtual string? Expired => null;
 
-    /// <summary>Creates an instance from the section <c>akka.consensus.tls</c>.</summary>
+    /// <summary>The handshake that a configuration carries, or else the one of its section <c>akka.consensus.tls</c>.</summary>
     /// <param name="config">The whole configuration.</param>
     /// <param name="warn">Logs a warning.</param>
     /// <param name="alarm">Runs the repeated checks for renewed and expiring certificates.</param>
     /// <param name="inform">Logs that certificates were renewed.</param>
-    /// <returns>Null if no certificate is configured.</returns>
+    /// <returns>Null if there is neither.</returns>
     /// <exception cref="ConsensusConfigurationException">The certificates cannot be used.</exception>
     public static TlsHandshake? Create(Config config, Action<string> warn, TimerThread alarm, Action<string>? inform = null)
     {
-        if (TlsSettings.Create(config) is not { } settings)
-            return null;
-        var certificates = new Certificates(settings, warn, inform ?? (_ => { }));
-        var handshake = new TlsHandshake(certificates, warn);
-        new ExpiryNotice(() => certificates.Current.Expiry(settings), warn).Repeat(alarm, ExpiryNotice.Interval);
-
-        // The alarm also ends locks at their deadlines, and must not wait for a disk.
-        alarm.Set(Certificates.Interval, () => OwnThreads.Callbacks.Add(certificates.Look), Certificates.Interval);
+        var handshake = config.GetValue(CarrierKey)?.Values is [Carrier carrier] ? carrier.Handshake
+            : TlsSettings.Create(config) is { } settings ? new CertificateHandshake(settings, warn, alarm, inform ?? (_ => { }))
+            : null;
+        handshake?.Warn = warn;
         return handshake;
     }
+
+    /// <summary>Passes this object to the transport of an ActorSystem that does not exist yet.</summary>
+    public Config ToConfig()
+    {
+        Config config = $"{CarrierKey} = none";
+        config.GetValue(CarrierKey).NewValue(new Carrier(this) { Value = "keys from the database" });
+        return config;
+    }
+
+    /// <summary>Whether a connection to this address uses TLS.</summary>
+    public virtual bool Covers(Address peer) => true;
 
     /// <summary>
     /// Performs the handshake with a peer that connected to this process. Blocks until it is complete or the socket is closed.
@@ -80,6 +84,17 @@ internal sealed class TlsHandshake
                 AllowTlsResume = false,
             }));
 
+    /// <summary>This process's certificate for a new connection.</summary>
+    /// <exception cref="AuthenticationException">Peers could not accept it yet.</exception>
+    protected abstract SslStreamCertificateContext GetOwn();
+
+    /// <inheritdoc cref="CertificateCheck.WhyRefused"/>
+    protected abstract string? WhyRefused(X509Certificate2 certificate, X509Certificate2Collection sent, string? host);
+
+    /// <summary>The last check, before any message is read or written. The peer has proven that it has the certificate's key.</summary>
+    /// <returns>Null if the connection may be used; otherwise the reason for the refusal.</returns>
+    protected virtual string? WhyNotAdmitted(X509Certificate certificate, Socket socket) => null;
+
     /// <summary>
     /// .NET builds a chain of its own before it calls the check. By default it would fetch any URL that the peer's certificate names. A
     /// policy collects the peer's certificates, so each handshake needs a new one.
@@ -90,27 +105,34 @@ internal sealed class TlsHandshake
         Action<SslStream, SslStreamCertificateContext, RemoteCertificateValidationCallback> authenticate)
     {
         var stream = new SslStream(new NetworkStream(socket, ownsSocket: false), leaveInnerStreamOpen: false);
-        var (credentials, refused) = (_certificates.Current, default(string));
+        string? refused = null;
         try
         {
-            authenticate(stream, credentials.Context, (_, certificate, chain, _) =>
+            authenticate(stream, GetOwn(), (_, certificate, chain, _) =>
             {
                 refused = certificate is X509Certificate2 shown
-                    ? credentials.Check.WhyRefused(shown, chain?.ChainPolicy.ExtraStore ?? [], host) : "it has no certificate";
+                    ? WhyRefused(shown, chain?.ChainPolicy.ExtraStore ?? [], host) : "it has no certificate";
                 return refused is null;
             });
-            return stream;
+            if ((refused = WhyNotAdmitted(stream.RemoteCertificate!, socket)) is null)
+                return stream;
         }
         catch (Exception failure)
         {
             // Whatever a stranger sends, even a malformed certificate, must only end its own connection.
-            var reason = refused ?? "the TLS handshake failed "
-                + $"({(failure.InnerException ?? failure).Message.ReplaceLineEndings(" ").TrimEnd('.')})";
-            var withoutPort = peer.LastIndexOf(':') is > 0 and var colon ? peer[..colon] : peer;
-            if (_refusals.TryPass("refused handshake", $"{withoutPort} {reason}"))
-                _warn($"TLS: Refused {peer}: {reason.TrimEnd('.')}.");
-            stream.Dispose();
-            return null;
+            refused ??= $"the TLS handshake failed ({(failure.InnerException ?? failure).Message.ReplaceLineEndings(" ").TrimEnd('.')})";
         }
+
+        var withoutPort = peer.LastIndexOf(':') is > 0 and var colon ? peer[..colon] : peer;
+        if (_refusals.TryPass("refused handshake", $"{withoutPort} {refused}"))
+            Warn($"TLS: Refused {peer}: {refused.TrimEnd('.')}.");
+        stream.Dispose();
+        return null;
+    }
+
+    /// <summary>Akka's merging of configurations keeps their values.</summary>
+    private sealed class Carrier(TlsHandshake handshake) : HoconLiteral
+    {
+        internal TlsHandshake Handshake => handshake;
     }
 }

@@ -220,7 +220,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
 
     private string ExplainClosing() => _peer is not null ? "The peer closed the connection."
         : tls is null ? "The peer closes the connection immediately. "
-            + "It requires TLS (--certificate, --key, --authority), or is a proxy with no node behind it."
+            + "It requires TLS (--certificate, --key and --authority, or --database-file), or is a proxy with no node behind it."
         : _stream is null ? "The TLS handshake failed. The peer does not use TLS, or its certificate is not trusted here."
         : "The peer rejected this process's certificate. See the peer's log.";
 

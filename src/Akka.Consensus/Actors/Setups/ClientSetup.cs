@@ -8,6 +8,21 @@ internal sealed class ClientSetup(Config config) : NodeSetup(config)
 {
     public override Config Identify(ActorSystemSetup setup) => Config.Empty;
 
+    public override void Check()
+    {
+        if (!Settings.IsClientOnly)
+            return;
+        var conflict = Settings.Name.Length > 0 ? "name" : Settings.NodeId.Value.Length > 0 ? "node-id"
+            : !Settings.ContactPoints.IsEmpty ? "client.contact-points" : null;
+        if (conflict is not null)
+            throw new ConsensusConfigurationException($"akka.consensus.client-only excludes akka.consensus.{conflict}. Remove one of them.");
+        if (!Settings.Journal.InDatabase)
+        {
+            throw new ConsensusConfigurationException("akka.consensus.client-only finds the voters in the database, so it needs "
+                + "akka.consensus.in-database. For voters on disks, set akka.consensus.client.contact-points instead.");
+        }
+    }
+
     public override void CheckVoter() =>
         throw new ConsensusConfigurationException($"A node with the cluster role '{Settings.Role}' votes. Set akka.consensus.node-id.");
 }

@@ -64,7 +64,8 @@ internal abstract class NodeSetup(Config config)
     {
         var complete = settings is null ? system.WithFallback(ReferenceConfig.Read()) : system;
         var own = complete.GetConfig("akka.consensus");
-        NodeSetup chosen = own.GetSwitch("in-database", SettingRanges.Section) ? new SeatSetup(complete)
+        NodeSetup chosen = own.GetSwitch("client-only", SettingRanges.Section) ? new ClientSetup(complete)
+            : own.GetSwitch("in-database", SettingRanges.Section) ? new SeatSetup(complete)
             : own.GetString("name") is [_, ..] ? new NamedSetup(complete)
             : own.GetString("node-id") is [_, ..] ? new FixedIdSetup(complete)
             : new ClientSetup(complete);

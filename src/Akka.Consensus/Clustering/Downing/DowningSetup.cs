@@ -19,7 +19,7 @@ internal static class DowningSetup
     {
         var system = cluster.System;
         var (settings, config, log) = (Consensus.Get(system).Settings, system.Settings.Config, system.ConsensusLog());
-        var mayShareName = !settings.ContactPoints.IsEmpty && settings.Environment.Length == 0;
+        var mayShareName = settings.IsOutside && settings.Environment.Length == 0;
         if (mayShareName && !SeedsOf(cluster).Any())
         {
             log.Warning("This member uses contact points without seed nodes or akka.consensus.environment, so it cannot tell a split of "

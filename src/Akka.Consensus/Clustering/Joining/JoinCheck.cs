@@ -54,7 +54,7 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
         if (!system.HasExtension<Consensus>())
             return own;
         var consensus = Consensus.Get(system);
-        var (identity, hasContacts) = (consensus.Peers.Identity, !consensus.Settings.ContactPoints.IsEmpty);
+        var (identity, hasContacts) = (consensus.Peers.Identity, consensus.Settings.IsOutside);
 
         // A node that a restore has stopped must not turn its successor away.
         if (!hasContacts && (!consensus.IsVoter || consensus.Failed.IsCompleted))

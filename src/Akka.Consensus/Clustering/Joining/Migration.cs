@@ -17,7 +17,7 @@ internal static class Migration
     public static async Task<bool> IsUnderWayAsync(ActorSystem system)
     {
         var consensus = Consensus.Get(system);
-        if (!system.Settings.HasCluster || ConsensusDowningProvider.IsUsedBy(system) || !consensus.Settings.ContactPoints.IsEmpty)
+        if (!system.Settings.HasCluster || ConsensusDowningProvider.IsUsedBy(system) || consensus.Settings.IsOutside)
             return false;
         var peers = consensus.Peers;
         var lacksNodes = peers.Identity.Membership is { IsKnown: true } group
@@ -34,7 +34,7 @@ internal static class Migration
     public static async Task RefuseSingleRollAsync(ActorSystem system)
     {
         var (consensus, cluster, state) = (Consensus.Get(system), Cluster.Cluster.Get(system), MemberState.Of(system));
-        while (consensus.Settings.ContactPoints.IsEmpty && !cluster.IsTerminated && !LeaseGate.Of(system).IsOpen)
+        while (!consensus.Settings.IsOutside && !cluster.IsTerminated && !LeaseGate.Of(system).IsOpen)
         {
             await Task.Delay(Interval).ConfigureAwait(false);
             if (!LacksNodes(consensus, cluster) || await FindUnleasedAsync(system).ConfigureAwait(false) is not { } running)

@@ -32,6 +32,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     private readonly LockClientSettings _settings;
     private readonly KnownNodes _nodes;
     private readonly VoterSearch _search;
+    private readonly Action? _endSearch;
     private volatile RequestClientShell? _requestShell;
     private TimeSpan _tickAt;
     private TimeSpan _searchAt;
@@ -42,11 +43,14 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     /// <param name="settings">The settings.</param>
     /// <param name="tls">Null for no encryption.</param>
     /// <param name="complain">Reports a node of another group.</param>
-    public DirectClient(IEnumerable<NodeAddress> contacts, LockClientSettings settings, TlsHandshake? tls, Action<string> complain)
+    /// <param name="database">Has further contacts; null for none.</param>
+    public DirectClient(IEnumerable<NodeAddress> contacts, LockClientSettings settings, TlsHandshake? tls, Action<string> complain,
+        ClientDatabase? database = null)
     {
         (_settings, _connections) = (settings, new Connections(tls, Post));
         _nodes = new KnownNodes(contacts, settings.Core.RetryInterval, settings.Group, complain);
         _search = new VoterSearch(_nodes, (node, question) => Send(node, question, SearchPath));
+        _endSearch = database?.Follow(_nodes);
         Session = new SessionClient(settings, Log, _ended.Task, shell =>
         {
             TcpConnection.Start("akka.consensus.client", () => Run(shell));
@@ -67,6 +71,9 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     public ILoggingAdapter Log => NoLogger.Instance;
 
     public NodeId? LocalLearner => null;
+
+    /// <inheritdoc cref="KnownNodes.All"/>
+    public IReadOnlyList<NodeAddress> Nodes => _nodes.All;
 
     /// <summary>Prepares this client for the requests of an operator, which most commands do not need. Call it only once.</summary>
     public RequestSender StartRequests() => new(_settings.Core, _settings.Runtime, _ended.Task, limit =>
@@ -119,6 +126,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
         }
 
         shell?.Stop(isRestarting: false);
+        _endSearch?.Invoke();
         _connections.Close();
         _ended.SetResult();
     }
@@ -186,8 +194,10 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
         _search.Tick();
     }
 
-    private void Send(NodeAddress node, Packet packet, string sender)
+    private void Send(NodeAddress? node, Packet packet, string sender)
     {
+        if (node is null)
+            return;
         foreach (var gateway in _nodes.MaySend(packet, node) ? _nodes.Gateways : [])
             _connections.Send(node, packet, sender, gateway);
     }

@@ -112,7 +112,7 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
             : [.. settings.ContactPoints.Select(Address.Parse)];
         if (settings.NodeId.Value.Length > 0)
             contacts.Add(own);
-        if (contacts.Count > 0 && Association.Suits(system))
+        if ((contacts.Count > 0 && Association.Suits(system)) || settings.IsClientOnly || (settings.IsOutside && !own.HasGlobalScope))
         {
             _ = Task.Run(() => ReportAsync(contacts, exited));
             return;
@@ -126,7 +126,9 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
     /// <summary>Uses a client of its own, because this process may be unable to join until its predecessor is removed.</summary>
     private async Task ReportAsync(List<Address> contacts, List<(string Path, SessionFile Content)> exited)
     {
-        using var client = new DirectClient(contacts, settings.ForLocks, Remoting.TcpTransport.TlsOf(system), Info);
+        var outside = settings.IsOutside ? Client.ClientTransports.Get(system).Transport as Client.OutsideTransport : null;
+        using var client = new DirectClient(contacts, settings.ForLocks, outside?.Tls ?? Remoting.TcpTransport.TlsOf(system), Info,
+            outside?.Database);
         using var stop = new CancellationTokenSource();
         var reports = Task.WhenAll(exited.Select(file => ExitReport.SendAsync(client.Session, file.Path, file.Content, Info, stop.Token)));
         await Task.WhenAny(reports, system.WhenTerminated).ConfigureAwait(false);

@@ -52,6 +52,10 @@ internal sealed class SeatRows(TableSql sql, DatabaseLink link, ShortColumn? col
     /// <param name="first">The lowest number to delete.</param>
     public void Delete(DeleteOlderSnapshots delete, long first = 1) => Execute(sql.Delete(delete.Stream, first, delete.Number - 1), delete);
 
+    public void Renew(RenewKey renew) => renew.Rows = RowsOf(KeyRing.Stream, sql.Renew(renew));
+
+    public void Delete(DeleteKeys delete) => Execute(sql.Delete(delete));
+
     public void Check(CheckRows check)
     {
         try

@@ -119,6 +119,12 @@ internal sealed class StatementRunner(SeatRows journal, SeatRows snapshots)
             case DeleteOlderSnapshots older:
                 snapshots.Delete(older);
                 break;
+            case RenewKey renew:
+                snapshots.Renew(renew);
+                break;
+            case DeleteKeys keys:
+                snapshots.Delete(keys);
+                break;
             default:
                 Inspect(statement);
                 break;

@@ -24,6 +24,10 @@ internal sealed class TableSql(PluginDialect dialect, JournalNames table, string
 
     private string Select => $"SELECT {_number}, {dialect.Quote(table.Serializer)}, {dialect.Quote(table.Payload)} FROM {_table}";
 
+    private string IntoSnapshots => $"INTO {_table} "
+        + $"({dialect.Quote(table.PersistenceId, table.SequenceNumber, table.Created, table.Payload, table.Serializer, table.Manifest)}) "
+        + $"VALUES (@stream, @number, @created, @content, {BytesSerializer}, '')";
+
     public Sql Check(CheckRows check) => _checks.Of(check);
 
     public Sql Highest(string stream, long upTo) => On(dialect.Read(FindHighest), stream, 1, upTo);
@@ -68,14 +72,27 @@ internal sealed class TableSql(PluginDialect dialect, JournalNames table, string
         On(dialect.Commit($"DELETE FROM {_table} WHERE {InRange}"), stream, first, last);
 
     /// <summary>Stores a snapshot, in place of one with the same number.</summary>
-    public Sql Replace(string stream, long number, byte[] content)
+    public Sql Replace(string stream, long number, byte[] content) =>
+        new(dialect.Replace($"{_table} WHERE {_ofStream} AND {_number} = @number", IntoSnapshots), ValuesOf(new(stream, number, content)));
+
+    /// <summary>The insert comes first. On MySQL, two deletions of empty ranges would each block the other's insert.</summary>
+    public Sql Renew(RenewKey renew)
     {
-        var columns = dialect.Quote(table.PersistenceId, table.SequenceNumber, table.Created, table.Payload, table.Serializer,
-            table.Manifest);
-        var row = $"INTO {_table} ({columns}) VALUES (@stream, @number, @created, @content, {BytesSerializer}, '')";
-        return new Sql(dialect.Replace($"{_table} WHERE {_ofStream} AND {_number} = @number", row),
-            ("@stream", prefix + stream), ("@number", number), ("@created", dialect.SnapshotTime(DateTime.UtcNow)), ("@content", content));
+        var earlier = $"{_ofStream} AND {_number} >= @first AND {_number} < @number";
+        return new Sql($"{dialect.Transaction($"INSERT {IntoSnapshots}; DELETE FROM {_table} WHERE {earlier}")}; "
+            + dialect.Read($"{Select} WHERE {_ofStream} AND ({_number} <= @last OR {_number} = @number)"),
+            [.. ValuesOf(renew.Entry), ("@first", renew.First), ("@last", renew.LastListed)]);
     }
+
+    public Sql Delete(DeleteKeys delete) => new(
+        dialect.Commit($"DELETE FROM {_table} WHERE {_ofStream} AND {_number} IN ({string.Join(", ", delete.Numbers)})"),
+        ("@stream", prefix + KeyRing.Stream));
+
+    private (string, object)[] ValuesOf(Row snapshot) =>
+    [
+        ("@stream", prefix + snapshot.Stream), ("@number", snapshot.Number), ("@created", dialect.SnapshotTime(DateTime.UtcNow)),
+        ("@content", snapshot.Content),
+    ];
 
     private Sql On(string text, string stream, long first, long last) =>
         new(text, ("@stream", prefix + stream), ("@first", first), ("@last", last));

@@ -29,6 +29,8 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
     {
         _system = system;
         _consensus = Consensus.Get(system);
+        if (_consensus.Settings.IsClientOnly)
+            throw new ConsensusConfigurationException($"{NeedsVoters} This process is only a client. Remove akka.consensus.client-only.");
         if (!_consensus.Settings.ContactPoints.IsEmpty)
         {
             throw new ConsensusConfigurationException($"{NeedsVoters} This process uses standalone voters. "

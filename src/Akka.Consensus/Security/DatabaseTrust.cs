@@ -1,0 +1,22 @@
+using Akka.Configuration;
+using Akka.Consensus.Remoting;
+
+namespace Akka.Consensus;
+
+/// <summary>Decides whether a node protects its port with keys that it exchanges through its database.</summary>
+internal static class DatabaseTrust
+{
+    /// <summary>Selects the transport that can use those keys.</summary>
+    public static Config Transport => $"{TransportCheck.Usual}.transport-class = \"{TcpTransport.ClassName}\"";
+
+    /// <summary>True for a node with a seat that listens beyond its host, unless the application has chosen a protection or waived it.</summary>
+    /// <param name="system">The ActorSystem's configuration, with or without defaults.</param>
+    public static bool Applies(Config system)
+    {
+        var hasSeat = system.GetSwitch("akka.consensus.in-database") && !system.GetSwitch("akka.consensus.client-only");
+        var hasChosen = system.GetSwitch("akka.consensus.allow-plaintext") || TransportCheck.HasCertificate(system)
+            || TransportCheck.HasAkkasTls(system, TransportCheck.Usual);
+        return hasSeat && !hasChosen && TransportCheck.IsUsual(system)
+            && !PlaintextListening.IsLoopback(system.GetString($"{TransportCheck.Usual}.hostname", ""));
+    }
+}
