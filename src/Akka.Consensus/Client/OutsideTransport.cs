@@ -121,7 +121,7 @@ internal sealed class OutsideTransport : IClientTransport
             return null;
         var log = system.ConsensusLog("TLS");
         var alarm = new TimerThread("akka.consensus.certificates", failure => log.Error(failure, "A check of the certificates failed."));
-        system.RegisterOnTermination(alarm.Stop);
+        system.RegisterOnTermination(() => alarm.Stop());
         return TlsHandshake.Create(system.Settings.Config, text => log.Warning("{0}", text), alarm, inform: text => log.Info("{0}", text));
     }
 

@@ -78,10 +78,11 @@ public abstract class SeatBed : TestBed
 
     /// <param name="settings">Go below <c>akka.consensus</c>.</param>
     /// <param name="faults">Null for <see cref="Faults"/>.</param>
-    private protected async Task<Replica> StartAsync(string settings = "", StatementFaults? faults = null)
+    /// <param name="hocon">Further settings.</param>
+    private protected async Task<Replica> StartAsync(string settings = "", StatementFaults? faults = null, string hocon = "")
     {
-        var replica = await Replica.StartAsync(akka => akka.AddSetup((faults ?? Faults).Setup).WithSqlPersistence(Connection, Provider),
-            Path.Combine(Folder, Guid.NewGuid().ToString("N")), settings);
+        var replica = await Replica.StartAsync(akka => akka.AddSetup((faults ?? Faults).Setup).WithSqlPersistence(Connection, Provider)
+            .AddHocon(hocon, HoconAddMode.Prepend), Path.Combine(Folder, Guid.NewGuid().ToString("N")), settings);
         lock (_replicas)
             _replicas.Add(replica);
         return replica;

@@ -39,6 +39,22 @@ public abstract class StatementSpec : TestBed
     }
 
     [Fact]
+    public void A_renewal_should_replace_only_its_own_entries_and_list_them_up_to_a_number()
+    {
+        const long Client = 1L << 62;
+        using var seat = new SeatStatements(Application);
+        long[] Renew(long first, long number, long last) =>
+            [.. seat.Run(new RenewKey(first, new Row(KeyRing.Stream, number, [1]), last)).Rows.Select(row => row.Number).Order()];
+
+        Assert.Equal([10], Renew(first: 10, number: 10, long.MaxValue));
+        Assert.Equal([10, Client + 20], Renew(Client + 20, Client + 20, long.MaxValue));
+        Assert.Equal([10, Client + 1], Renew(Client, Client + 1, last: 100));
+        Assert.Equal([12, Client + 1, Client + 20], Renew(first: 10, number: 12, long.MaxValue));
+        seat.Run(new DeleteKeys([12, Client + 20]));
+        Assert.Equal([Client + 2], Renew(Client, Client + 2, long.MaxValue));
+    }
+
+    [Fact]
     public void The_read_of_a_vote_should_find_its_rows_and_the_table_of_seats()
     {
         using var seat = new SeatStatements(Application);

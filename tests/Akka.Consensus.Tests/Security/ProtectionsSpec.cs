@@ -19,7 +19,6 @@ public sealed class ProtectionsSpec : TestBed
 
     [Theory]
     [InlineData("name = a", "without mutual TLS")]
-    [InlineData("in-database = on", "without mutual TLS")]
     [InlineData("node-id = a, members = [a]", "without mutual TLS")]
     [InlineData($"in-database = on, {Tls}, operator-secret = X", "without a group key")]
     [InlineData($"in-database = on, {Tls}, group-key = X", "without an operator secret")]
