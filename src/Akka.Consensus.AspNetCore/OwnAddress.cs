@@ -12,7 +12,8 @@ internal static class OwnAddress
 
     /// <returns>Null if this host has no network.</returns>
     public static IPAddress? Find() => Choose(
-        NetworkInterface.GetAllNetworkInterfaces().Where(each => each.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown)
+        NetworkInterface.GetAllNetworkInterfaces()
+            .Where(each => each.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown)
             .Select(each => each.GetIPProperties())
             .SelectMany(each => each.UnicastAddresses.Select(own => (own.Address, each.GatewayAddresses.Count > 0))),
         IsInContainer ? OfHostName() : null);

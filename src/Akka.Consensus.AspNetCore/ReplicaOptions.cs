@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Consensus.Remoting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 
@@ -10,7 +11,7 @@ internal sealed class ReplicaOptions
 {
     private const int UsualPort = 4053;
 
-    /// <summary>The address at which the other replicas reach this one.</summary>
+    /// <summary>The address at which the other replicas reach this one; null for that of <see cref="OwnAddress"/>.</summary>
     public string? Host { get; set; }
 
     public int? Port { get; set; }
@@ -29,15 +30,14 @@ internal sealed class ReplicaOptions
     public string? SystemName { get; set; }
 
     /// <param name="akka">The ActorSystem's builder.</param>
-    /// <param name="isDevelopment">Whether the host's environment is Development.</param>
+    /// <param name="isDevelopment">Whether the host's environment is Development or Testing.</param>
     /// <param name="key">Returns the path of an option, for messages.</param>
     public void Listen(AkkaConfigurationBuilder akka, bool isDevelopment, Func<string, string> key)
     {
-        // A default of loopback would leave replicas on different hosts waiting for each other, with no hint of the cause.
+        // A developer's replicas share a host, unless each has a container.
         var host = !string.IsNullOrWhiteSpace(Host) ? Host.Trim()
-            : isDevelopment ? $"{IPAddress.Loopback}"
-            : throw new ConsensusConfigurationException($"{key(nameof(Host))} is not set. Set it to the address at which the other "
-                + "replicas reach this one, such as its pod's IP address. If all replicas run on one host, set it to 127.0.0.1.");
+            : isDevelopment && !OwnAddress.IsInContainer ? $"{IPAddress.Loopback}"
+            : $"{OwnAddress.Find() ?? (isDevelopment ? IPAddress.Loopback : throw NoNetwork(key(nameof(Host))))}";
         var address = IPAddress.TryParse(host, out var parsed) ? parsed : null;
         if (Uri.CheckHostName(host) == UriHostNameType.Unknown || IPAddress.Any.Equals(address) || IPAddress.IPv6Any.Equals(address))
         {
@@ -50,7 +50,12 @@ internal sealed class ReplicaOptions
 
         // Replicas on one host need a port each. The others also accept a forwarded port, which arrives on loopback.
         var isLoopback = PlaintextListening.IsLoopback(host);
-        var bound = isLoopback || address?.AddressFamily == AddressFamily.InterNetworkV6 ? host : $"{IPAddress.Any}";
-        akka.WithRemoting(bound, Port ?? (isLoopback ? 0 : UsualPort), publicHostname: host);
+        var bound = isLoopback ? host : $"{(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any)}";
+        akka.WithRemoting(bound, Port ?? (isLoopback ? 0 : UsualPort), publicHostname: host)
+            .AddHocon(new Hocon(TransportCheck.Usual).Add(TcpSettings.PrefersPortKey, Port is null).ToConfig(), HoconAddMode.Prepend);
     }
+
+    // Loopback would cut this replica off for its whole life, although the network may only be late.
+    private static ConsensusConfigurationException NoNetwork(string key) => new("This host has no network address at which other replicas "
+        + $"could reach it. Start the process after the network. If all replicas run on this host, set {key} to 127.0.0.1.");
 }

@@ -9,7 +9,7 @@ using static Akka.Consensus.SettingValues;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary>The database of a group with seats. Its connection string is no option, because every user can see a process's arguments.</summary>
+/// <summary>The database of a group with seats. Its connection string is no option, because all users can see those.</summary>
 internal sealed class DatabaseOptions
 {
     public const string Variable = "AKKA_CONSENSUS_DATABASE";

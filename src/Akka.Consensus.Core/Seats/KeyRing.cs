@@ -10,7 +10,7 @@ internal enum KeyVerdict
     Unknown,
 }
 
-/// <summary>Inserts a process's next entry in place of its earlier ones, commits, and then lists entries. It takes one round trip.</summary>
+/// <summary>Inserts a process's next entry in place of its earlier ones, commits, and then lists entries, in one round trip.</summary>
 /// <param name="first">The number of the process's first entry.</param>
 /// <param name="entry">The new entry.</param>
 /// <param name="lastListed">The list has the entries up to this number, and the new one.</param>
@@ -159,7 +159,9 @@ internal class KeyRing(string ownKey, long random, bool isClient, SeatSettings s
             _peers[entry.Key] = new Peer(entry.Number, isRecent) { Remaining = entry.Lifetime };
         }
 
-        foreach (var key in _peers.Where(peer => peer.Value.HasExpired).Select(peer => peer.Key).Except(entries.Select(e => e.Key)).ToList())
+        // An expired entry is remembered until it is gone. Otherwise it would count as new.
+        var expired = _peers.Where(peer => peer.Value.HasExpired).Select(peer => peer.Key);
+        foreach (var key in expired.Except(entries.Select(entry => entry.Key)).ToList())
             _peers.Remove(key);
         _listedAt = now;
         return hasNewcomer;

@@ -97,7 +97,7 @@ internal sealed class ClientDatabase : Setup, IDisposable
             _database.CloseAllIdleConnections();
             if (nodes.IsAnyReachable)
                 (search, searchAt, Problem) = (null, Clock.Now + SearchAfter, null);
-            else if (FindsVoters && Clock.Now >= searchAt && TryStep(search ??= new SeatSearch(_settings.Seats.Times), rows) is [_, ..] found)
+            else if (FindsVoters && Clock.Now >= searchAt && TryStep(search ??= new(_settings.Seats.Times), rows) is [_, ..] found)
                 nodes.ReplaceContacts(found);
             pause = search is not null && Clock.Now - searchAt < QuickTime ? QuickInterval : PollInterval;
         }

@@ -9,7 +9,7 @@ internal static class DatabaseTrust
     /// <summary>Selects the transport that can use those keys.</summary>
     public static Config Transport => $"{TransportCheck.Usual}.transport-class = \"{TcpTransport.ClassName}\"";
 
-    /// <summary>True for a node with a seat that listens beyond its host, unless the application has chosen a protection or waived it.</summary>
+    /// <summary>True for a node with a seat that listens beyond its host, unless the application has chosen TLS or plaintext.</summary>
     /// <param name="system">The ActorSystem's configuration, with or without defaults.</param>
     public static bool Applies(Config system)
     {

@@ -58,7 +58,7 @@ internal static class TransportCheck
 
     public static bool HasCertificate(Config system) => system.GetString($"{TlsSettings.Section}.certificate", "") is [_, ..];
 
-    /// <summary>Whether the only TLS is that of <c>akka.consensus.tls</c>, or of the database's keys. Akka's transport has neither.</summary>
+    /// <summary>Whether the only TLS is that of <c>akka.consensus.tls</c>, or the database's. Akka's transport has neither.</summary>
     public static bool NeedsOurs(Config system) => (HasCertificate(system) && !HasAkkasTls(system, Usual)) || DatabaseTrust.Applies(system);
 
     /// <summary>Whether the only transport is Akka's default one, or ours in its place.</summary>

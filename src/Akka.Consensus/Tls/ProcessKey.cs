@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Consensus.Tls;
 
-/// <summary>A key pair that ends with its process. Peers know it by its fingerprint, so its certificate's dates and name mean nothing.</summary>
+/// <summary>A key pair that ends with its process. Peers know it by its fingerprint, so its certificate's dates mean nothing.</summary>
 internal sealed class ProcessKey
 {
     private const string Subject = "CN=akka-consensus process";

@@ -15,7 +15,7 @@ internal sealed class ClientSetup(Config config) : NodeSetup(config)
         var conflict = Settings.Name.Length > 0 ? "name" : Settings.NodeId.Value.Length > 0 ? "node-id"
             : !Settings.ContactPoints.IsEmpty ? "client.contact-points" : null;
         if (conflict is not null)
-            throw new ConsensusConfigurationException($"akka.consensus.client-only excludes akka.consensus.{conflict}. Remove one of them.");
+            throw new ConsensusConfigurationException($"akka.consensus.client-only excludes akka.consensus.{conflict}. Remove either.");
         if (!Settings.Journal.InDatabase)
         {
             throw new ConsensusConfigurationException("akka.consensus.client-only finds the voters in the database, so it needs "
