@@ -7,7 +7,6 @@ using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Threads;
 using Akka.Consensus.Tls;
-using Akka.Event;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Client;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Serialization;
-using Akka.Event;
 
 namespace Akka.Consensus.Client;
 
