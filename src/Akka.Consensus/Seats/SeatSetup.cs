@@ -70,8 +70,11 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
 
     /// <summary>Opens a seat, unless the configuration carries one already.</summary>
     /// <inheritdoc cref="SeatStart.Open" path="/exception"/>
-    public OwnSeat OpenSeat(ActorSystemSetup setup, Func<bool>? waitsForDatabase = null) =>
-        OwnSeat.In(Config) ?? SeatStart.Open(Settings, Config, setup, waitsForDatabase);
+    public OwnSeat OpenSeat(ActorSystemSetup setup, Func<bool>? waitsForDatabase = null)
+    {
+        DatabaseTrust.RefuseOtherCluster(Config);
+        return OwnSeat.In(Config) ?? SeatStart.Open(Settings, Config, setup, waitsForDatabase);
+    }
 
     /// <summary>The settings that pass a seat on to an ActorSystem.</summary>
     public Config Identify(OwnSeat seat) => seat.ToConfig().WithFallback(NodeRoles.Of(seat.ToConfig().WithFallback(Config), joins: true));

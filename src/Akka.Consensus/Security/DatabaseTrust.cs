@@ -19,4 +19,18 @@ internal static class DatabaseTrust
         return hasSeat && !hasChosen && TransportCheck.IsUsual(system)
             && !PlaintextListening.IsLoopback(system.GetString($"{TransportCheck.Usual}.hostname", ""));
     }
+
+    /// <summary>The members of a running cluster have no keys. A replica with one would form a second cluster beside them.</summary>
+    /// <exception cref="ConsensusConfigurationException">The configuration may lead to such a cluster.</exception>
+    public static void RefuseOtherCluster(Config system)
+    {
+        var way = TransportCheck.SeedsOf(system).Any(TransportCheck.IsPlain) ? "seed nodes without TLS"
+            : ClusterBootstrap.IsUsed(system) ? "Cluster Bootstrap" : null;
+        if (way is not null && Applies(system))
+        {
+            throw new ConsensusConfigurationException($"This replica is configured with {way}, but it admits only processes with a key in "
+                + "its database. If it must join a running cluster without TLS, set akka.consensus.allow-plaintext = on. Otherwise remove "
+                + $"{way}, because the replicas find each other in the database.");
+        }
+    }
 }

@@ -28,16 +28,18 @@ internal static class TransportCheck
         var (hasCertificate, hasKeys) = (TlsSettings.Create(config) is not null, DatabaseTrust.Applies(config));
         if ((hasCertificate || hasKeys) && !address.Protocol.EndsWith("ssl.tcp", StringComparison.Ordinal))
             throw hasCertificate ? Ignored(config, Enabled(config)[0]) : Seats.SeatSetup.NotChosen();
-        string[] seeds = [.. config.GetStringList("akka.cluster.seed-nodes", []), .. config.GetStringList("akka.consensus.seed-nodes", [])];
-        if ((hasCertificate || hasKeys) && seeds is [var first, ..]
-            && seeds.All(seed => seed.StartsWith("akka.tcp:", StringComparison.Ordinal)))
+        if (hasCertificate && SeedsOf(config) is [var first, ..] seeds && Array.TrueForAll(seeds, IsPlain))
         {
-            throw new ConsensusConfigurationException($"akka.cluster.seed-nodes has '{first}', but " + (hasCertificate
-                ? $"akka.consensus.tls is set. Begin each address with '{address.Protocol}://'."
-                : "replicas with seats use TLS. Remove the seed nodes. To join a running cluster without TLS, set "
-                    + "akka.consensus.allow-plaintext."));
+            throw new ConsensusConfigurationException(
+                $"akka.cluster.seed-nodes has '{first}', but akka.consensus.tls is set. Begin each address with '{address.Protocol}://'.");
         }
     }
+
+    public static string[] SeedsOf(Config system) =>
+        [.. system.GetStringList("akka.cluster.seed-nodes", []), .. system.GetStringList("akka.consensus.seed-nodes", [])];
+
+    /// <summary>Whether an address is that of a node without TLS.</summary>
+    public static bool IsPlain(string address) => address.StartsWith("akka.tcp:", StringComparison.Ordinal);
 
     /// <summary>Checks the configuration of an ActorSystem that uses Akka.Remote.</summary>
     /// <exception cref="ConsensusConfigurationException">Artery is on, or a transport ignores <c>akka.consensus.tls</c>.</exception>

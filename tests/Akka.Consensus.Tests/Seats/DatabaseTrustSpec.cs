@@ -17,6 +17,7 @@ namespace Akka.Consensus.Tests.Seats;
 /// <summary>Replicas that listen on all addresses, and have neither certificates nor secrets.</summary>
 public sealed class DatabaseTrustSpec : SeatBed
 {
+    private const string Open = "akka.remote.dot-netty.tcp { hostname = 0.0.0.0, public-hostname = 127.0.0.1 }";
     private const string CountKeys = "SELECT count(*) FROM snapshot WHERE persistence_id LIKE '%#keys'";
 
     [Fact]
@@ -161,10 +162,34 @@ public sealed class DatabaseTrustSpec : SeatBed
     public void An_explicit_choice_should_take_precedence(string settings, bool applies) => Assert.Equal(applies,
         DatabaseTrust.Applies(ConfigurationFactory.ParseString($"akka.consensus.in-database = on\n{settings}")));
 
+    [Theory]
+    [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@old:4053\"]")]
+    [InlineData("akka.management.cluster.bootstrap.contact-point-discovery.discovery-method = kubernetes-api")]
+    public async Task A_replica_that_may_have_to_join_a_cluster_without_keys_should_be_refused_before_it_takes_a_seat(string joining)
+    {
+        var refusal = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => StartAsync(hocon: $"{Open}\n{joining}"));
+
+        Assert.Contains("allow-plaintext", refusal.Message, StringComparison.Ordinal);
+        Assert.Null(Execute("SELECT 1 FROM sqlite_master"));
+    }
+
+    [Fact]
+    public async Task An_ActorSystem_without_a_host_should_get_its_key_from_Identify()
+    {
+        var replica = await StartOpenAsync();
+        await UntilIdleAsync(replica);
+        var config = BaseConfig($"{Silent}{LongTimeouts}\n{Open}\nakka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}")
+            .WithFallback(SqlPlugins.For(Provider, Connection));
+
+        var system = StartSystem("shop", await Task.Run(() => Consensus.Identify(config)));
+        await using var held = await ReplicatedLocks.Get(system).Get("a").AcquireAsync(Patience);
+
+        Assert.Null(await replica.Locks.Get("a").TryAcquireAsync(TimeSpan.Zero));
+    }
+
     private static Address AddressOf(Replica replica) => ((ExtendedActorSystem)replica.System).Provider.DefaultAddress;
 
-    private Task<Replica> StartOpenAsync(string settings = "") =>
-        StartAsync(settings, hocon: "akka.remote.dot-netty.tcp { hostname = 0.0.0.0, public-hostname = 127.0.0.1 }");
+    private Task<Replica> StartOpenAsync(string settings = "") => StartAsync(settings, hocon: Open);
 
     private Task<IHost> StartClientAsync(string connection, string settings = "client.request-timeout = 1m") =>
         StartHostAsync(TestHost.Create(akka => akka.WithSqlPersistence(connection, Provider)

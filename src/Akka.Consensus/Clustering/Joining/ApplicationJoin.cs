@@ -43,23 +43,13 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
             return "its seed nodes";
         if (config.GetStringList("akka.consensus.seed-nodes", []).Count > 0)
             return null;
-        if (UsesClusterBootstrap(config))
+        if (ClusterBootstrap.IsUsed(config))
             return "Cluster Bootstrap";
         if (NodeSetup.Of(config).PeerSource is not null || config.GetString("akka.consensus.environment", "") != "")
             return null;
         return config.GetBoolean("akka.consensus.development")
             ? "WithConsensusForDevelopment"
             : "the application's own call of Cluster.Join";
-    }
-
-    /// <summary>Akka.Management alone adds the section too. Cluster Bootstrap may be started later, but not without discovery.</summary>
-    private static bool UsesClusterBootstrap(Config config)
-    {
-        const string Bootstrap = "akka.management.cluster.bootstrap";
-        var method = config.GetString($"{Bootstrap}.contact-point-discovery.discovery-method", "akka.discovery");
-        var hasDiscovery = method != "akka.discovery" || config.GetString("akka.discovery.method", "<method>") != "<method>";
-        var startsByItself = config.GetStringList("akka.extensions", []).Any(e => e.Contains("ClusterBootstrap", StringComparison.Ordinal));
-        return startsByItself || (config.HasPath(Bootstrap) && hasDiscovery);
     }
 
     private async Task WatchAsync(string way)
