@@ -16,11 +16,14 @@ public sealed class DatabaseSampleSpec(PostgresServer server) : TestBed
 {
     private readonly string _database = server.CreateDatabase();
 
-    [Fact]
-    public async Task Three_replicas_should_become_ready_voters_of_one_Akka_cluster()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Three_replicas_should_become_ready_voters_of_one_Akka_cluster(bool hasCertificates)
     {
-        ManualCluster.WriteCertificates(Folder);
-        var hosts = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => StartAsync()));
+        if (hasCertificates)
+            ManualCluster.WriteCertificates(Folder);
+        var hosts = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => StartAsync(hasCertificates)));
         try
         {
             foreach (var host in hosts)
@@ -38,13 +41,13 @@ public sealed class DatabaseSampleSpec(PostgresServer server) : TestBed
         }
     }
 
-    private Task<IHost> StartAsync() => Task.Factory.StartNew(async () =>
+    private Task<IHost> StartAsync(bool hasCertificates) => Task.Factory.StartNew(async () =>
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Configuration.AddJsonStream(ManualCluster.SettingsOf("docs/start/database.md")).AddCommandLine(
         [
             "PublicHostName=127.0.0.1", $"ConnectionStrings:shop={server.ConnectionTo(_database)}",
-            .. ManualCluster.Protections(Folder).Select(setting => $"Consensus:{setting}"),
+            .. hasCertificates ? ManualCluster.Protections(Folder).Select(setting => $"Consensus:{setting}") : [],
         ]);
         Samples.InDatabase(builder.Services, builder.Configuration);
         var host = builder.Build();
