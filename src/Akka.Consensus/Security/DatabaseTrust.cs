@@ -25,7 +25,7 @@ internal static class DatabaseTrust
     public static void RefuseOtherCluster(Config system)
     {
         var way = TransportCheck.SeedsOf(system).Any(TransportCheck.IsPlain) ? "seed nodes without TLS"
-            : AkkaManagement.UsesClusterBootstrap(system) ? "Cluster Bootstrap" : null;
+            : BootstrapSettings.AreIn(system) ? "Cluster Bootstrap" : null;
         if (way is not null && Applies(system))
         {
             throw new ConsensusConfigurationException($"This replica is configured with {way}, but it admits only processes with a key in "

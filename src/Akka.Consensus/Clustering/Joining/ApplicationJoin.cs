@@ -43,7 +43,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
             return "its seed nodes";
         if (config.GetStringList("akka.consensus.seed-nodes", []).Count > 0)
             return null;
-        if (AkkaManagement.UsesClusterBootstrap(config))
+        if (BootstrapSettings.AreIn(config))
             return "Cluster Bootstrap";
         if (NodeSetup.Of(config).PeerSource is not null || config.GetString("akka.consensus.environment", "") != "")
             return null;
