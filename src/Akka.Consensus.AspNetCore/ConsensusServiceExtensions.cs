@@ -1,21 +1,23 @@
-using Akka.Cluster.Hosting;
+using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 using Akka.Consensus.Replication;
-using Akka.Consensus.Seats;
 using Akka.Hosting;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Hosting;
 
 /// <summary>Adds Akka.Consensus to an application that has no ActorSystem of its own.</summary>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in the type of their first, required argument.")]
 public static class ConsensusServiceExtensions
 {
     private const string UsualSystemName = "consensus";
 
     private const string SecondSystem = "AddConsensus creates the application's only ActorSystem, so call it once, and do not call "
-        + "AddAkka. An application with its own actors calls WithConsensus in AddAkka instead: see docs/start/database.md.";
+        + "AddAkka. Add your own actors with AddConsensusActors.";
+
+    private const string NoSystem = "AddConsensusActors adds actors to the ActorSystem of AddConsensus. Call AddConsensus too.";
 
     /// <summary>
     /// Makes this process a replica of the group in a database. Registers <see cref="IReplicatedLocks"/>, the maps and the health checks,
@@ -29,16 +31,75 @@ public static class ConsensusServiceExtensions
     /// <param name="services">The application's services.</param>
     /// <param name="database">The kind of database.</param>
     /// <param name="connectionString">The same database for all replicas. It must exist. The replicas create their tables.</param>
-    /// <param name="section">The keys <c>Host</c>, <c>Port</c>, <c>Maps</c>, <c>Development</c>, <c>CreateTables</c>, <c>TablePrefix</c>
-    /// and <c>SystemName</c>, and the properties of <see cref="ConsensusOptions"/>.</param>
+    /// <param name="section">The keys <c>Host</c>, <c>Port</c>, <c>Maps</c>, <c>Development</c>, <c>CreateTables</c>, <c>TablePrefix</c>,
+    /// <c>Hardened</c> and <c>SystemName</c>, the properties of <see cref="ConsensusOptions"/>, and all keys of <c>akka.consensus</c>, such
+    /// as <c>Client:MaxQueries</c>.</param>
     /// <param name="configure">Changes the options after they are read, for example to add state machines.</param>
     public static IServiceCollection AddConsensus(this IServiceCollection services, ConsensusDatabase database, string? connectionString,
         IConfigurationSection section, Action<ConsensusOptions>? configure = null)
     {
-        ArgumentNullException.ThrowIfNull(services);
-        ArgumentNullException.ThrowIfNull(section);
         if (!Enum.IsDefined(database))
             throw new ArgumentOutOfRangeException(nameof(database), database, "There is no such kind of database.");
+        return Add(services, _ => new SeatTables(database, connectionString), section, configure);
+    }
+
+    /// <summary>
+    /// Like the overload with a connection string, but takes all connections from a data source, as a login with tokens needs.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="dataSource">A data source of one of the drivers of <see cref="ConsensusDatabase"/>. Dispose of it after the host has
+    /// stopped.</param>
+    /// <param name="section">The settings.</param>
+    /// <param name="configure">Changes the options after they are read, for example to add state machines.</param>
+    public static IServiceCollection AddConsensus(this IServiceCollection services, DbDataSource dataSource, IConfigurationSection section,
+        Action<ConsensusOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+        return services.AddConsensus(_ => dataSource, section, configure);
+    }
+
+    /// <summary>
+    /// Like the overload with a connection string, but takes all connections from a data source among the services, such as Aspire's.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="dataSource">Returns a data source of one of the drivers of <see cref="ConsensusDatabase"/>. It is called once, and not
+    /// in development mode.</param>
+    /// <param name="section">The settings.</param>
+    /// <param name="configure">Changes the options after they are read, for example to add state machines.</param>
+    public static IServiceCollection AddConsensus(this IServiceCollection services, Func<IServiceProvider, DbDataSource> dataSource,
+        IConfigurationSection section, Action<ConsensusOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+        return Add(services, provider => SeatTables.Of(dataSource(provider)), section, configure);
+    }
+
+    /// <summary>
+    /// Hands out the builder of the ActorSystem that <c>AddConsensus</c> creates, for shard regions, singletons, serializers and
+    /// participants. Call it any number of times, before or after <c>AddConsensus</c>. The callbacks run in order, after our own calls.
+    /// </summary>
+    /// <remarks>
+    /// Persistent actors store their events in the database of <c>AddConsensus</c>, or in memory in development mode. The host fails to
+    /// start unless the application references the package Akka.Persistence.Sql. Serialization is hardened, so give the messages between
+    /// replicas a serializer, such as <see cref="JsonSerializerExtensions.WithJsonSerializer"/>.
+    /// </remarks>
+    /// <param name="services">The application's services.</param>
+    /// <param name="configure">Gets the builder and the services. It must not resolve the ActorSystem, or a service that needs it.</param>
+    public static IServiceCollection AddConsensusActors(this IServiceCollection services,
+        Action<AkkaConfigurationBuilder, IServiceProvider> configure)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(configure);
+        services.AddOptions<ReplicaOptions>()
+            .Validate(_ => services.Any(service => !service.IsKeyedService && service.ImplementationType == typeof(Probes)), NoSystem)
+            .ValidateOnStart();
+        return services.AddSingleton(new ReplicaSetup.Actors(configure));
+    }
+
+    private static IServiceCollection Add(IServiceCollection services, Func<IServiceProvider, SeatTables> database,
+        IConfigurationSection section, Action<ConsensusOptions>? configure)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(section);
 
         // Of several registrations, Akka.Hosting silently uses the last.
         services.AddOptions<ReplicaOptions>()
@@ -50,57 +111,6 @@ public static class ConsensusServiceExtensions
         // Before the filter of AllowedHosts, which would refuse a probe that calls the replica's IP address.
         services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, Probes>());
         var name = section[nameof(ReplicaOptions.SystemName)] is [_, ..] given ? given : UsualSystemName;
-        return services.AddAkka(name, (akka, provider) =>
-        {
-            var (options, replica) = (new ConsensusOptions(), new ReplicaOptions());
-            OptionsBinder.Fill(section, options, replica);
-            configure?.Invoke(options);
-            AddCommon(akka, replica);
-            var environment = provider.GetRequiredService<IHostEnvironment>();
-            if (replica.Development == true)
-            {
-                // The refusal of WithConsensusForDevelopment recommends calls that this application cannot make.
-                var key = Key(nameof(replica.Development));
-                DevelopmentEnvironments.Require(environment.EnvironmentName, key, $"Remove {key} in a deployment.");
-                akka.WithConsensusForDevelopment(own => CopyForDevelopment(options, own));
-                return;
-            }
-
-            if (options.InDatabase == false)
-                throw new ConsensusConfigurationException($"AddConsensus needs the database. Remove {Key(nameof(options.InDatabase))}.");
-            options.InDatabase = true;
-
-            // The host checks this too, but only after it has asked for the TLS and the secrets that SQLite cannot use.
-            if (database == ConsensusDatabase.Sqlite && !HostSetup.Of(akka).Seat.IsBuild)
-            {
-                SharedSqliteFile.RequireAbsolutePath(connectionString, environment.EnvironmentName);
-                SharedSqliteFile.RequireLoopback(replica.Host?.Trim() ?? "", Key(nameof(replica.Host)), environment.EnvironmentName);
-            }
-
-            replica.Listen(akka, environment.IsDevelopment(), Key);
-            SeatTables.Add(akka, database, connectionString, replica, Key);
-            HostSetup.Of(akka).Sections.Add(section.Path);
-            akka.WithClustering().WithConsensus(options).WithConsensusClustering();
-        });
-
-        string Key(string option) => ConfigurationPath.Combine(section.Path, option);
-    }
-
-    private static void AddCommon(AkkaConfigurationBuilder akka, ReplicaOptions replica)
-    {
-        // The application has no actors, so a dead letter would only be noise.
-        var settings = new Hocon("akka").Add("log-dead-letters", false);
-        foreach (var map in replica.Maps ?? [])
-            settings.Add($"consensus.maps.{SettingValues.Quoted(map)}.strategy", "paxos");
-        akka.AddHocon(settings.ToConfig(), HoconAddMode.Prepend).ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-            .WithConsensusThreads().WithConsensusReadinessCheck();
-    }
-
-    /// <summary>The other options may be those of production, such as its certificates.</summary>
-    private static void CopyForDevelopment(ConsensusOptions from, ConsensusOptions to)
-    {
-        (to.RequestTimeout, to.SessionTimeToLive) = (from.RequestTimeout, from.SessionTimeToLive);
-        foreach (var (name, create) in from.StateMachines)
-            to.StateMachines.Add(name, create);
+        return services.AddAkka(name, (akka, provider) => new ReplicaSetup(akka, provider, section).Apply(database, configure));
     }
 }

@@ -22,6 +22,9 @@ internal sealed class ReplicaOptions
     /// <summary>Whether this process is a group of its own, without a database.</summary>
     public bool? Development { get; set; }
 
+    /// <summary>False lets replicas send each other messages that have no serializer of their own.</summary>
+    public bool? Hardened { get; set; }
+
     public bool? CreateTables { get; set; }
 
     public string? TablePrefix { get; set; }

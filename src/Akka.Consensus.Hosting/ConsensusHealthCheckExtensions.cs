@@ -23,8 +23,8 @@ public static class ConsensusHealthCheckExtensions
         var given = tags?.ToArray() ?? UsualTags;
         var quorum = new QuorumHealthCheck(quorumTimeout ?? UsualTimeout);
         return builder
-            .WithHealthCheck(new AkkaHealthCheckRegistration(QuorumHealthCheck.Name, quorum, failureStatus, given))
-            .WithHealthCheck(new AkkaHealthCheckRegistration(SessionHealthCheck.Name, new SessionHealthCheck(), failureStatus, given));
+            .WithHealthCheck(Register(QuorumHealthCheck.Name, quorum, failureStatus, given))
+            .WithHealthCheck(Register(SessionHealthCheck.Name, new SessionHealthCheck(), failureStatus, given));
     }
 
     /// <summary>
@@ -37,7 +37,10 @@ public static class ConsensusHealthCheckExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder
-            .WithHealthCheck(new AkkaHealthCheckRegistration(ReadinessHealthCheck.Name, new ReadinessHealthCheck(), null, UsualTags))
-            .WithHealthCheck(new AkkaHealthCheckRegistration(SessionHealthCheck.Name, new SessionHealthCheck(), null, UsualTags));
+            .WithHealthCheck(Register(ReadinessHealthCheck.Name, new ReadinessHealthCheck(), null, UsualTags))
+            .WithHealthCheck(Register(SessionHealthCheck.Name, new SessionHealthCheck(), null, UsualTags));
     }
+
+    private static AkkaHealthCheckRegistration Register(string name, IAkkaHealthCheck check, HealthStatus? failureStatus, string[] tags) =>
+        new(name, new RewordedHealthCheck(check), failureStatus, tags);
 }

@@ -148,7 +148,12 @@ public sealed class ConsensusOptions
     public IDictionary<string, Func<IReplicatedStateMachine>> StateMachines { get; } =
         new Dictionary<string, Func<IReplicatedStateMachine>>(StringComparer.Ordinal);
 
-    internal Hocon ToHocon() => new Hocon("akka.consensus")
+    /// <summary>The keys of a section that have no property, below <c>akka.consensus</c>. Each value is a text or an array.</summary>
+    internal Dictionary<string, object> OtherKeys { get; } = [];
+
+    internal Hocon ToHocon() => OtherKeys
+        .Aggregate(new Hocon("akka.consensus"),
+            (hocon, other) => hocon.Add(other.Key, other.Value as string).Add(other.Key, other.Value as string[]))
         .Add("group", Group)
         .Add("in-database", InDatabase)
         .Add("client-only", ClientOnly)

@@ -22,6 +22,11 @@ internal sealed class HostSeat
     // The application may be running while it is built.
     private const string FreePort = "akka.remote.dot-netty.tcp { port = 0, public-port = 0 }";
 
+    private const string NoSeat = $$"""
+        akka.consensus { in-database = off, journal { journal-plugin-id = "", snapshot-plugin-id = "" } }
+        {{FreePort}}
+        """;
+
     private volatile OwnSeat? _opened;
     private string? _omission;
 
@@ -32,6 +37,9 @@ internal sealed class HostSeat
     public OwnSeat? Opened => _opened;
 
     public IHostApplicationLifetime? Host { get; set; }
+
+    /// <summary>Null for the standard output.</summary>
+    public SeatLog? Log { get; set; }
 
     /// <summary>Whether the host runs only for a build, in whatever environment that has.</summary>
     public bool IsBuild => Program == OpenApiGenerator;
@@ -46,18 +54,24 @@ internal sealed class HostSeat
     /// <returns>The settings that depend on the seat.</returns>
     public Config Choose(SeatSetup setup, ActorSystemSetup plugins, Action check)
     {
+        if (_omission is not null)
+            return NoSeat;
         try
         {
             check();
+            plugins = Log is null ? plugins : plugins.And(Log);
             var chosen = setup.Identify(_opened = setup.OpenSeat(plugins, waitsForDatabase: () => !IsBuild && !IsHostStopping));
             return IsBuild ? chosen.WithFallback(FreePort) : chosen;
         }
         catch (Exception failure) when (IsBuild && failure is JournalException or ConsensusConfigurationException)
         {
-            _omission = failure.Message;
-            return $"akka.consensus.in-database = off\n{FreePort}";
+            Omit(failure);
+            return NoSeat;
         }
     }
+
+    /// <summary>Lets a build go on without a seat.</summary>
+    public void Omit(Exception reason) => _omission = Security.SecretText.Hide(reason.Message);
 
     /// <summary>Logs what the application should know about the choice.</summary>
     public void Report(ActorSystem system)

@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Consensus.Actors.Setups;
 using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats;
 using Akka.Consensus.Seats.Database;
@@ -48,6 +49,8 @@ internal sealed class HostSetup : Setup
 
     public HostSeat Seat { get; } = new();
 
+    public HostStart Start { get; } = new();
+
     public static HostSetup Of(AkkaConfigurationBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -57,7 +60,8 @@ internal sealed class HostSetup : Setup
         builder.Setups.Add(setup);
         builder.Setups.Add(BootstrapSetup.Create().WithConfig(new DeferredConfig(setup)));
         builder.Setups.Add(new HostCheck(system => HostChecks.Require(system, setup)));
-        builder.StartActors((_, _) => setup.RequireApplied());
+        builder.Setups.Add(new JoinDelay(setup.Start.WaitAsync));
+        builder.StartActors((_, _) => setup.RequireApplied()).StartActors((_, _) => setup.Start.ActorsBegin());
         return setup;
     }
 
@@ -66,7 +70,7 @@ internal sealed class HostSetup : Setup
     {
         // A Lazy would keep a failure, but the application may ask for its ActorSystem again.
         lock (_gate)
-            return _complete ??= Complete();
+            return _complete ??= SettingNames.Of(_builder.Configuration.GetOrElse(Config.Empty)).Run(Complete);
     }
 
     /// <summary>Adds settings that apply unless the application has its own.</summary>

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Hosting;
 
 /// <summary>
 /// Ties a seat to its host until its node has started. A host that is stopping does not wait for its database, and one that is disposed of
-/// releases its seat, because the process may start another host.
+/// releases its seat, because the process may start another host. Its creation also shows that the host has begun to start.
 /// </summary>
 internal sealed class SeatLifetime : IDisposable
 {
@@ -15,7 +15,9 @@ internal sealed class SeatLifetime : IDisposable
 
     public SeatLifetime(AkkaConfigurationBuilder? builder = null, IHostApplicationLifetime? host = null)
     {
-        _seat = builder?.Setups.OfType<HostSetup>().FirstOrDefault()?.Seat;
+        var setup = builder?.Setups.OfType<HostSetup>().FirstOrDefault();
+        setup?.Start.HostBegins();
+        _seat = setup?.Seat;
         _seat?.Host = host;
     }
 

@@ -33,6 +33,7 @@ internal sealed class ConsensusSettings
     {
         var config = system.GetConfig("akka.consensus");
         HasGroupKey = GroupKey.TextOf(system).Length > 0;
+        Names = SettingNames.Of(system);
         Group = Required(config, "group");
         NodeId = new NodeId(config.GetString("node-id", ""));
         Members = [.. config.GetStringList("members", []).Select(m => new NodeId(m))];
@@ -100,6 +101,8 @@ internal sealed class ConsensusSettings
 
     /// <summary>The folder whose files prove that a process has exited; empty for none.</summary>
     internal string WitnessDirectory { get; }
+
+    internal SettingNames Names { get; }
 
     /// <summary>The number to which the voters grow if there are enough nodes. At least <see cref="Voters"/>.</summary>
     internal int MaxVoters { get; }
@@ -227,6 +230,7 @@ internal sealed class ConsensusSettings
         ObserveInterval = ObserveInterval,
         TickInterval = ClientTick,
         Core = Client,
+        Names = Names,
     };
 
     /// <summary>The cluster role by which other nodes find the address of this voter.</summary>

@@ -19,7 +19,7 @@ internal sealed class ConsensusStart : IExtension
     {
         try
         {
-            return new Consensus(system);
+            return SettingNames.Of(system).Run(() => new Consensus(system));
         }
         finally
         {

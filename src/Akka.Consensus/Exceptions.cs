@@ -11,8 +11,9 @@ public sealed class ConsensusUnavailableException(string message) : TimeoutExcep
 /// </summary>
 public sealed class ConsensusOverloadedException(string message) : Exception(message)
 {
-    internal static ConsensusOverloadedException OfQuestions(int most) => new(
-        $"{most} queries of this process are unanswered. Wait for some to complete, or raise akka.consensus.client.max-queries.");
+    internal static ConsensusOverloadedException OfQuestions(LockClientSettings client) => new(client.Names.In(
+        $"{client.Core.MaxQueries} queries of this process are unanswered. Wait for some to complete, or raise "
+        + "akka.consensus.client.max-queries."));
 }
 
 /// <summary>No answer arrived before the session was lost or the timeout passed, so the outcome of the request is unknown.</summary>

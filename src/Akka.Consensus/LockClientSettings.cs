@@ -30,6 +30,9 @@ internal sealed record LockClientSettings
     /// <inheritdoc cref="ConsensusSettings.ClientTick"/>
     public TimeSpan TickInterval { get; init; } = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>How the client's exceptions name a setting.</summary>
+    public SettingNames Names { get; init; } = SettingNames.OfHocon;
+
     /// <summary>The clock, timers, threads and randomness.</summary>
     public ClientRuntime Runtime { get; init; } = ClientRuntime.Real;
 

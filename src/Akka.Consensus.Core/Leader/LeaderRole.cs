@@ -64,6 +64,12 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>If set, a sole voter begins its first ballot with a <see cref="BeginEpoch"/> that has this floor.</summary>
     public long? ResetFloor { private get; set; }
 
+    /// <summary>
+    /// If set, each client's commands follow a <see cref="Members.RaiseTokens"/> with this Unix time. The tokens of separate groups on one
+    /// host then rise together, as those of parallel tests on one database must.
+    /// </summary>
+    public Func<TimeSpan>? TokenClock { private get; set; }
+
     /// <summary>Returns the Unix time, from which the tokens get their floor; null for no floor.</summary>
     public Func<TimeSpan>? WallClock { private get; set; }
 
@@ -495,6 +501,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         Invariant.Require(proposer.Phase is Phase.Leading && !handOver.IsUnderWay, "Only a leader that stays takes commands.");
         Invariant.Require(!AwaitsFormat, "No command enters the log before the raise of an old format.");
         var isOperators = settings.OperatorSecret.Permits(commands.Operator);
+        if (TokenClock is not null && Format >= Versions.Fifth)
+            requests.Propose(new RaiseTokens(BeginEpoch.FloorAt(TokenClock())));
         var taken = 0;
         foreach (var command in commands.Commands)
         {

@@ -57,6 +57,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
     /// <summary>See <see cref="LeaderRole.ResetFloor"/>. Only the first proposer gets it.</summary>
     private long? ResetFloor { get; set; }
 
+    /// <inheritdoc cref="LeaderRole.TokenClock"/>
+    private Func<TimeSpan>? TokenClock { get; set; }
+
     /// <inheritdoc cref="CoordinatorState.SerialFloor"/>
     private long SerialFloor { get; set; }
 
@@ -87,6 +90,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
         cores.HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         if (isForDevelopment)
             (cores.ResetFloor, cores.SerialFloor) = (BeginEpoch.FloorAt(UnixTime()), (long)UnixTime().TotalMicroseconds);
+        cores.TokenClock = isForDevelopment ? UnixTime : null;
         return cores;
 
         static TimeSpan UnixTime() => DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch;
@@ -114,7 +118,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
         machines.Registered = registered();
         var role = Parts.NewLeaderRole(self, quorum, limits, Parts.NewProposer(self, quorum, limits),
             [new StateMachineInstaller(machines.Registered), machines]);
-        role.WallClock = wallClock;
+        (role.WallClock, role.TokenClock) = (wallClock, TokenClock);
         (role.ResetFloor, ResetFloor) = (ResetFloor, null);
         var reconfigurer = Parts.NewReconfigurer(self, role, limits);
         reconfigurer.Autopilot = Parts.NewAutopilot(roster, limits);

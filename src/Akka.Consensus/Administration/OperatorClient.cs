@@ -50,7 +50,7 @@ internal sealed class OperatorClient(RequestSender requests, TimeSpan timeout)
             T answer => answer,
             RequestRefused refused => throw new OperationRefusedException(refused.Reason),
             Forbidden => throw new UnauthorizedAccessException(
-                $"This operation requires the operator secret. {AcceptedSecret.Remedy(secret)}"),
+                requests.Names.In($"This operation requires the operator secret. {AcceptedSecret.Remedy(secret)}")),
             _ => throw new ConsensusUnavailableException($"{nobody} responded within {Durations.Text(timeout)}. It is safe to retry."),
         };
     }

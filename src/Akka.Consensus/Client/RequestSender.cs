@@ -25,6 +25,8 @@ internal class RequestSender
 
     public ClientSettings Client { get; }
 
+    public virtual SettingNames Names => SettingNames.OfHocon;
+
     /// <summary>Sends a request to one target, until an answer arrives or the timeout expires.</summary>
     public Task<IReply?> AskAsync(RoleAddress to, Func<ClientId, long, NumberedRequest> request, TimeSpan timeout,
         CancellationToken cancellation) =>
@@ -53,7 +55,7 @@ internal class RequestSender
         if (!_limit.TryEnter())
         {
             throw new ConsensusOverloadedException($"{Client.MaxOperations} requests of this process are waiting for a response. "
-                + "Wait for some to complete, or raise akka.consensus.client.max-operations.");
+                + Names.In("Wait for some to complete, or raise akka.consensus.client.max-operations."));
         }
 
         var number = Interlocked.Increment(ref _last);

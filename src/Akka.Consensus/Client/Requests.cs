@@ -9,6 +9,8 @@ internal sealed class Requests(ConsensusSettings settings, ClientRuntime runtime
     /// <summary>The settings.</summary>
     public ConsensusSettings Settings => settings;
 
+    public override SettingNames Names => settings.Names;
+
     /// <summary>Gets the extension of an ActorSystem.</summary>
     public static Requests Get(ActorSystem system) => SystemExtension<Requests>.Of(system, Create);
 

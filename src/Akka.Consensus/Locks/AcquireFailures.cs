@@ -11,7 +11,7 @@ internal static class AcquireFailures
     public static bool IsHeldByAnother(NotAcquired failure) =>
         failure.Reason is AcquireFailure.Denied or AcquireFailure.TimedOut or AcquireFailure.QueueTooLong;
 
-    public static Exception Of(NotAcquired failure, string name, TimeSpan? timeout, int maxOperations,
+    public static Exception Of(NotAcquired failure, string name, TimeSpan? timeout, LockClientSettings client,
         CancellationToken cancellationToken) =>
         failure.Reason switch
         {
@@ -26,8 +26,8 @@ internal static class AcquireFailures
                 $"'{name}' was refused, because that lock removes a member of an Akka cluster. Use akka-consensus cluster down, "
                 + "with the operator secret."),
             AcquireFailure.TooManyHere => new ConsensusOverloadedException(
-                $"'{name}' was not requested: {maxOperations} acquires are pending or held in this process. "
-                + "Wait for some to finish, or raise akka.consensus.client.max-operations."),
+                $"'{name}' was not requested: {client.Core.MaxOperations} acquires are pending or held in this process. "
+                + client.Names.In("Wait for some to finish, or raise akka.consensus.client.max-operations.")),
             AcquireFailure.TooManyInGroup => new ConsensusOverloadedException($"'{name}' was refused. {LimitTexts.Of(failure.Limit)}"),
             AcquireFailure.TooManySessions =>
                 new ConsensusOverloadedException($"'{name}' was not acquired. {LimitTexts.Of(failure.Limit)}"),

@@ -5,7 +5,7 @@ using Akka.Event;
 namespace Akka.Consensus.Locks;
 
 /// <summary>Acquires and releases locks for actors: see <see cref="LockBroker"/>. One per ActorSystem.</summary>
-internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : UntypedActor
+internal sealed class BrokerActor(IReplicatedLocks locks, LockClientSettings settings) : UntypedActor
 {
     private readonly Dictionary<IActorRef, Dictionary<string, BrokerClaim>> _owners = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -120,7 +120,7 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
 
         claims.Add(claim.Name, claim);
         var self = Self;
-        claim.AskAsync(locks, maxOperations, position => self.Tell(new Queued(claim, position)))
+        claim.AskAsync(locks, settings, position => self.Tell(new Queued(claim, position)))
             .PipeTo(self, success: result => new Ended(claim, result.Handle, result.Refusal));
     }
 

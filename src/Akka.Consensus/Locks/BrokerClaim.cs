@@ -38,7 +38,8 @@ internal sealed class BrokerClaim(IActorRef owner, LockBroker.Acquire request)
 
     /// <summary>Acquires the lock.</summary>
     /// <returns>The lock, or the message that the owner gets instead.</returns>
-    public async Task<(LockHandle? Handle, object? Refusal)> AskAsync(IReplicatedLocks locks, int maxOperations, Action<int> queued)
+    public async Task<(LockHandle? Handle, object? Refusal)> AskAsync(IReplicatedLocks locks, LockClientSettings settings,
+        Action<int> queued)
     {
         try
         {
@@ -54,7 +55,7 @@ internal sealed class BrokerClaim(IActorRef owner, LockBroker.Acquire request)
                 { Handle: { } held } => (held, null),
                 { Failure: { } failure } when AcquireFailures.IsHeldByAnother(failure) =>
                     (null, new LockBroker.Denied(Name, failure.Detail is "" ? null : failure.Detail)),
-                _ => (null, Failed(AcquireFailures.Of(result.Failure!, Name, request.Timeout, maxOperations, _cancel.Token))),
+                _ => (null, Failed(AcquireFailures.Of(result.Failure!, Name, request.Timeout, settings, _cancel.Token))),
             };
         }
         catch (Exception failure)

@@ -33,7 +33,7 @@ internal sealed class ReplicatedLock(Acquire request, LockOptions options, Sessi
         var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);
         if (result.Failure is not { } failure || (mayBeNull && AcquireFailures.IsHeldByAnother(failure)))
             return Task.FromResult(result.Handle);
-        var reason = AcquireFailures.Of(failure, Name, timeout, client.MaxOperations, cancellationToken);
+        var reason = AcquireFailures.Of(failure, Name, timeout, client.Settings, cancellationToken);
         return reason is OperationCanceledException ? throw reason : Task.FromException<LockHandle?>(reason);
     }
 }

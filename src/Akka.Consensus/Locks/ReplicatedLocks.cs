@@ -243,7 +243,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     }
 
     private IActorRef StartBroker(ExtendedActorSystem system) => system.SystemActorOf(
-        Props.Create(() => new BrokerActor(this, Client.MaxOperations)).WithDispatcher("akka.consensus.dispatcher"), "consensus-locks");
+        Props.Create(() => new BrokerActor(this, Client.Settings)).WithDispatcher("akka.consensus.dispatcher"), "consensus-locks");
 
     private void CheckUnreserved(string name, string parameter)
     {

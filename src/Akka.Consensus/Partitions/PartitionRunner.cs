@@ -132,7 +132,7 @@ internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, 
     {
         if (AcquireFailures.IsHeldByAnother(failure))
             return PartitionRefusal.Taken;
-        var cause = AcquireFailures.Of(failure, locks.Name, TimeSpan.Zero, locks.Client.MaxOperations, CancellationToken.None);
+        var cause = AcquireFailures.Of(failure, locks.Name, TimeSpan.Zero, locks.Client.Settings, CancellationToken.None);
         if (cause is ObjectDisposedException)
             Stop(cause);
         if (cause is not ConsensusOverloadedException)

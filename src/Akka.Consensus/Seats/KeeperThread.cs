@@ -148,7 +148,7 @@ internal sealed class KeeperThread
         var stillHasSeat = Opened.IsCompleted && !Hold.Lost.IsCompleted && !_isBorrowed;
         if (stillHasSeat && !isReleased)
         {
-            SeatDatabase.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to "
+            Database.Warn($"The database did not confirm the release of the seat {Opened.Result.Name}. The next process may have to "
                 + $"wait {Opened.Result.Wait.TotalSeconds:0} s for that seat.");
         }
     }

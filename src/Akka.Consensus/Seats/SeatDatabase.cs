@@ -34,6 +34,7 @@ internal sealed class SeatDatabase : IDisposable
         _seatsLink = new DatabaseLink(journal, SparesOne) { Reconnected = FollowTheName };
         (Journal, _snapshots) = (new(_seatsLink, settings.AssumeDurable), new(_snapshotLink, settings.AssumeDurable));
         (_prefix, Interceptor) = ($"{PluginDatabase.Prefix}{group}/", setup.Get<StatementInterceptor>().Value);
+        Log = setup.Get<SeatLog>().Value;
     }
 
     /// <summary>Where the journal is, for messages.</summary>
@@ -53,6 +54,8 @@ internal sealed class SeatDatabase : IDisposable
     public string? LossRisk { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     public StatementInterceptor? Interceptor { get; }
+
+    public SeatLog? Log { get; }
 
     private bool HasOneDatabase => Journal.Connector.SharesDatabase(_snapshots.Connector);
 
@@ -125,8 +128,14 @@ internal sealed class SeatDatabase : IDisposable
         }
     }
 
-    /// <summary>Writes to the standard output, as Akka does while an application's loggers do not run.</summary>
-    public static void Warn(string line) => Util.StandardOutWriter.WriteLine($"{new Warning("akka.consensus", typeof(Consensus), line)}");
+    /// <summary>Without a <see cref="Log"/>, it writes to the standard output, as Akka does while its loggers do not run.</summary>
+    public void Warn(string line)
+    {
+        if (Log is null)
+            Util.StandardOutWriter.WriteLine($"{new Warning("akka.consensus", typeof(Consensus), line)}");
+        else
+            Log.Warn(line);
+    }
 
     public void Dispose()
     {

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Seats;
 internal sealed class SeatStart(ConsensusSettings settings, SeatDatabase database, OwnSeat seat, Func<bool>? waitsForDatabase)
 {
     private const string CreationOrder = "No hosted service starts while this process waits. If the application creates its database, "
-        + "it must do that before the host starts, between Build() and Run().";
+        + "it must do that before the host starts, and before it uses a lock.";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
@@ -70,7 +70,7 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatDatabase databas
                 seat.Protect(new KeyHandshake(database, times, isClient: false));
             while (!seat.IsOver && Task.WaitAny([keeper.Chosen, keeper.Hold.Lost], RetryInterval) is not 0 and var ended)
                 Report(ended < 0 ? keeper.Problem : throw keeper.Hold.Lost.Result, keeper.Read(holder => holder.Failure is not null));
-            seat.Warnings.AddRange(_reports.Summary);
+            seat.Warnings.AddRange(database.Log is null ? _reports.Summary : []);
         }
         catch (Exception) when (seat.IsOver)
         {
@@ -119,6 +119,6 @@ internal sealed class SeatStart(ConsensusSettings settings, SeatDatabase databas
         if (elapsed > Limit)
             throw new JournalException($"This process has found no seat in {Limit.TotalSeconds:0} s. {problem}");
         if (_reports.TryReport(elapsed, problem, isFailure))
-            SeatDatabase.Warn($"This process has no seat yet, and keeps trying for {(Limit - elapsed).TotalSeconds:0} s. {problem}");
+            database.Warn($"This process has no seat yet, and keeps trying for {(Limit - elapsed).TotalSeconds:0} s. {problem}");
     }
 }

@@ -47,7 +47,8 @@ internal sealed class RefusingSerializer : Serializer
     /// <summary>Throws, unless JSON is allowed in storage and the caller may be a store.</summary>
     /// <exception cref="SerializationException">JSON is refused.</exception>
     public override byte[] ToBinary(object obj) => ForCaller()?.ToBinary(obj) ?? throw new SerializationException(
-        $"{obj.GetType()} has no serializer of its own, and JSON is switched off. Bind it in akka.actor.serialization-bindings.");
+        $"{obj.GetType()} has no serializer of its own, and JSON is switched off. Give it one, with WithJsonSerializer or in "
+        + "akka.actor.serialization-bindings.");
 
     /// <summary>Throws, unless JSON is allowed in storage and the caller may be a store.</summary>
     /// <exception cref="SerializationException">JSON is refused. Akka drops the message.</exception>

@@ -133,7 +133,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         NoSuchStateMachine { Reason: Refusal.Busy } => throw new ConsensusOverloadedException(
             $"The state machine '{name}' is still starting, or is too far behind. Try again. If this persists, send fewer concurrent "
             + "commands, or make it faster."),
-        NoSuchStateMachine refused => throw new StateMachineException(Explain(name, refused.Reason))
+        NoSuchStateMachine refused => throw new StateMachineException(_session.Settings.Names.In(Explain(name, refused.Reason)))
         {
             IsStopped = refused.Reason == Refusal.Stopped,
         },

@@ -168,7 +168,7 @@ public sealed class WithoutAkkaSpec : IDisposable
 
     [Fact]
     [Trait("Tier", "gate")]
-    public async Task Three_replicas_should_migrate_in_turn_before_they_start_and_leave_the_tables_of_the_application_alone()
+    public async Task Three_replicas_should_take_turns_before_they_start_and_leave_the_tables_of_the_application_alone()
     {
         Execute("CREATE TABLE tags (name TEXT); CREATE TABLE journal (amount INTEGER)");
         var apps = Enumerable.Range(0, 3).Select(_ => Build("Development", "TablePrefix=locks_", Database)).ToList();
@@ -176,14 +176,15 @@ public sealed class WithoutAkkaSpec : IDisposable
 
         await Task.WhenAll(apps.Select(app => Task.Run(async () =>
         {
-            await UsualJobs.MigrateAsync(app, async _ =>
+            var locks = app.Services.GetRequiredService<IReplicatedLocks>();
+            await using (await locks.Get("migration").AcquireAsync())
             {
                 Interlocked.Add(ref overlaps, Interlocked.Increment(ref inside) - 1);
-                var locks = app.Services.GetRequiredService<IReplicatedLocks>();
                 var others = 3 - Interlocked.Increment(ref turns);
                 await UntilAsync(async () => (await locks.DescribeAsync("migration", Patience)).Waiting == others);
                 Interlocked.Decrement(ref inside);
-            });
+            }
+
             await app.StartAsync();
             await UntilAsync(async () => await StatusAsync(app, "/consensus/ready") == HttpStatusCode.OK);
         }))).WaitAsync(2 * Patience);

@@ -37,7 +37,7 @@ public sealed class ConfigurationSectionSpec
     [InlineData("Consensus:ElectionTimeout is '1'", "ElectionTimeout=1")]
     [InlineData("Consensus:SessionTimeToLive is", "SessionTimeToLive=00:10")]
     [InlineData("Consensus:AutoReplaceAfter is", "AutoReplaceAfter=24:00:00")]
-    [InlineData("Consensus:DataDir is not an option", "DataDir=/data")]
+    [InlineData("Consensus:DataFolder is not an option", "DataFolder=/data")]
     [InlineData("Consensus:Tls:Cert is not an option", "Tls:Cert=c.pem")]
     [InlineData("Consensus:Tls must be a section", "Tls=true")]
     [InlineData("Consensus:Join is 'maybe'", "Join=maybe")]

@@ -54,7 +54,7 @@ public sealed class OverloadSpec(BusyLeader queue) : IClassFixture<BusyLeader>
         var early = new NotAcquired(1, AcquireFailure.QueueTooLong);
 
         Assert.True(AcquireFailures.IsHeldByAnother(early));
-        Assert.IsType<TimeoutException>(AcquireFailures.Of(early, "hot", Patience, maxOperations: 1, CancellationToken.None));
+        Assert.IsType<TimeoutException>(AcquireFailures.Of(early, "hot", Patience, new LockClientSettings(), CancellationToken.None));
     }
 
     [Fact(DisplayName = "Calls beyond the process's limits should be refused, even before any has reached the client actor")]

@@ -67,7 +67,7 @@ public sealed class SeatStartSpec(PostgresServer server) : TestBed
             SeatStart.Open(ConsensusSettings.Create(config), config, ActorSystemSetup.Empty, waitsForDatabase: () => false));
 
         Assert.Contains("database \"missing\" does not exist", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("between Build() and Run()", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("before the host starts, and before it uses a lock", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

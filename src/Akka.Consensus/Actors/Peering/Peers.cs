@@ -39,7 +39,9 @@ internal sealed class Peers
             Contacts = settings.Setup.NewContacts(() => Members.Concat(Discovery.Seeds).Append(system.Provider.DefaultAddress)),
         };
         Routes = new Routes(system, settings.Group, gates);
-        Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
+
+        // A voter whose host has not started yet is outside the cluster, and may still coordinate transactions.
+        Participants = new ParticipantRoutes(system, Routes.Gates, () => AwaitsMembers ? Places : Members);
         Frames = new ParticipantFrames(this);
     }
 

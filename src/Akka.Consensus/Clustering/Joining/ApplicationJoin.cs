@@ -86,6 +86,12 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
         if (!consensus.IsVoter && !settings.PeerNames.IsEmpty)
             PeerSearch.Start(system, settings.PeerNames, consensus.Peers, isNeeded: () => joiner.IsOutside);
         MemberState.Of(system).JoinsThroughLog = settings.SeedNodes.IsEmpty;
+
+        // Any other process may need the cluster to find the voters.
+        if (settings.SeedNodes.IsEmpty && (consensus.IsVoter || settings.Environment.Length > 0))
+            await JoinDelay.WaitAsync(system).ConfigureAwait(false);
+        if (Watchdog.IsShuttingDown(system))
+            return;
         if (!settings.SeedNodes.IsEmpty)
         {
             var readsLog = consensus.IsVoter || settings.Environment.Length > 0;

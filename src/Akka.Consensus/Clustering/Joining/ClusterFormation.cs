@@ -114,12 +114,15 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         void Announce() => announce($"No voter is in an Akka cluster, so {id} forms one.");
     }
 
-    /// <summary>The leader steps in if the first name does nothing. The name a-2 precedes a-10.</summary>
+    /// <summary>
+    /// The leader steps in if the first name does nothing, and later any node, because both may have a <see cref="JoinDelay"/>. The name
+    /// a-2 precedes a-10.
+    /// </summary>
     private bool IsFounder(string id, GroupStatus status)
     {
         _mayFormFor.Start();
         return _outside.OrderBy(voter => voter.Length).ThenBy(voter => voter, StringComparer.Ordinal).First() == id
-            || (status.Leader == id && _mayFormFor.Elapsed > Silence / 2);
+            || _mayFormFor.Elapsed > (status.Leader == id ? Silence / 2 : Silence);
     }
 
     /// <summary>The voters are asked again under the formation lock, because one may have formed a cluster just before.</summary>

@@ -35,6 +35,10 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
         .Select(actor => AkkaSharding.SettingsOf(actor)?.Role ?? actor.Argument<ClusterSingletonProxySettings>()?.Role ?? "")
         .Where(role => role.Length > 0);
 
+    /// <summary>Whether this process has started a singleton, a shard region, or a proxy of either.</summary>
+    public bool NeedsCluster => TopActors().Any(actor => actor.SingletonSettings() is not null || AkkaSharding.SettingsOf(actor) is not null
+        || actor.Argument<ClusterSingletonProxySettings>() is not null);
+
     public static LeaseCheck Of(ActorSystem system) => SystemExtension<LeaseCheck>.Of(system, s => new(s));
 
     /// <summary>The sections whose <c>use-lease</c> applies to singletons, shards, their coordinators, and daemon processes.</summary>

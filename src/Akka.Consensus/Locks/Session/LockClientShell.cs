@@ -328,7 +328,7 @@ internal sealed class LockClientShell : IClientShell
                 _calls.Finish<QuestionCall>(answered.Query)?.Result.TrySetResult(answered.Answer);
                 break;
             case NotAsked refused:
-                _calls.Finish<QuestionCall>(refused.Query)?.Fail(ConsensusOverloadedException.OfQuestions(_settings.Core.MaxQueries));
+                _calls.Finish<QuestionCall>(refused.Query)?.Fail(ConsensusOverloadedException.OfQuestions(_settings));
                 break;
             case Unanswered unanswered:
                 _calls.Finish<QuestionCall>(unanswered.Query)?.Result.TrySetResult(null);

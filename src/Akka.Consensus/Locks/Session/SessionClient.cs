@@ -84,9 +84,6 @@ internal sealed class SessionClient
 
     public Fencing.ForeignTokens ForeignTokens { get; }
 
-    /// <summary>The maximum number of acquires that are in progress or hold their lock.</summary>
-    public int MaxOperations => Settings.Core.MaxOperations;
-
     /// <summary>Acquires a lock. The caller interprets a failure.</summary>
     public Task<AcquireResult> AcquireAsync(Acquire request, LockOptions options, TimeSpan? timeout, Action<int>? queued,
         CancellationToken cancellationToken) => AcquireMeasurement.IsWanted
@@ -116,7 +113,7 @@ internal sealed class SessionClient
         cancellationToken.ThrowIfCancellationRequested();
         var limit = Limit(timeout);
         if (!_queries.TryEnter())
-            throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
+            throw ConsensusOverloadedException.OfQuestions(Settings);
         var (id, result) = (NextId(), new TaskCompletionSource<bool?>(Runtime.Completion));
         _post(new ForceReleaseCall(id, request(), limit, result));
         using var registration = CancelWith(id, result, cancellationToken);
@@ -311,7 +308,7 @@ internal sealed class SessionClient
     /// <summary>Counts a question towards its limit. Watches limit their own.</summary>
     private Call Admit(Call call) => call is QueryCall { Query.IsOrdinary: false } || _queries.TryEnter()
         ? call
-        : throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
+        : throw ConsensusOverloadedException.OfQuestions(Settings);
 
     /// <summary>When the caller cancels, ends its task at once, and tells the client.</summary>
     private CancellationTokenRegistration CancelWith<T>(long operation, TaskCompletionSource<T> result, CancellationToken token) =>

@@ -1,11 +1,14 @@
 using System.Data.Common;
 using Akka.Consensus.Security;
+using Microsoft.Data.Sqlite;
 
 namespace Akka.Consensus.Seats.Database;
 
 /// <summary>Tells a mistake in a plugin's settings, which no retry repairs, from a database that is unavailable.</summary>
 internal static class ConnectionMistakes
 {
+    private const int SqliteCannotOpen = 14;
+
     /// <param name="failure">Why a connection could not be opened.</param>
     /// <param name="owner">The plugin, for the message.</param>
     /// <param name="provider">The name of linq2db's provider.</param>
@@ -30,6 +33,23 @@ internal static class ConnectionMistakes
             _ when failure.GetType().Name is "LinqToDBException" => $"linq2db does not accept the DataOptions of {owner} ({words}).",
             _ => null,
         };
+    }
+
+    /// <summary>SQLite creates a missing file, but not its folder. Its error has other causes too, which may pass.</summary>
+    /// <returns>The message; null for another failure.</returns>
+    public static string? FindMissingFolder(Exception failure, string owner, string? connectionString)
+    {
+        const string Variable = "|DataDirectory|";
+        if (failure is not SqliteException { SqliteErrorCode: SqliteCannotOpen }
+            || new SqliteConnectionStringBuilder(connectionString).DataSource is not [_, ..] file)
+            return null;
+        if (file.StartsWith("file:", StringComparison.OrdinalIgnoreCase))
+            file = Uri.UnescapeDataString(file.Split('?')[0]["file:".Length..]).Replace("//localhost/", "/", StringComparison.Ordinal);
+        else if (AppContext.GetData("DataDirectory") is string { Length: > 0 } data)
+            file = Path.Combine(data, file.StartsWith(Variable, StringComparison.OrdinalIgnoreCase) ? file[Variable.Length..] : file);
+        var path = Path.GetFullPath(file);
+        return Path.GetDirectoryName(path) is not { } folder || Directory.Exists(folder) ? null
+            : $"The database of {owner} is the file '{path}', whose folder does not exist. Create it, or correct the Data Source.";
     }
 
     /// <summary>Finds a password that the driver would take for a part of a host, a user or a database, and quote in its errors.</summary>

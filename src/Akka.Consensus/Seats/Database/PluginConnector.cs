@@ -8,6 +8,9 @@ namespace Akka.Consensus.Seats.Database;
 /// <summary>Connects to the database of a plugin of Akka.Persistence.Sql, without the plugin. Thread-safe.</summary>
 internal sealed class PluginConnector
 {
+    /// <summary>The key of a section that no plugin reads, whose value says where the application has named that database.</summary>
+    public const string OwnerKey = "consensus-owner";
+
     private readonly DbDataSource? _source;
     private readonly DataOptionsSource? _options;
 
@@ -18,7 +21,8 @@ internal sealed class PluginConnector
     public PluginConnector(Config plugin, bool isJournal, ActorSystemSetup setup, DbDataSource? source = null)
     {
         (IsJournal, _source) = (isJournal, source);
-        Owner = source is not null ? "the data source" : isJournal ? "the journal plugin" : "the snapshot plugin";
+        Owner = source is not null ? "the data source"
+            : plugin.GetString(OwnerKey, isJournal ? "the journal plugin" : "the snapshot plugin");
         Settings = JournalNames.MappingOf(plugin, isJournal) == "default" ? plugin : plugin.WithFallback(SqlPlugin.DefaultsOf(isJournal));
         if (source is not null)
         {
@@ -87,6 +91,8 @@ internal sealed class PluginConnector
             var cause = failure is TargetInvocationException { InnerException: { } inner } ? inner : failure;
             if (ConnectionMistakes.Find(cause, Owner, Provider, ConnectionString) is { } mistake)
                 throw new ConsensusConfigurationException(mistake);
+            if (ConnectionMistakes.FindMissingFolder(cause, Owner, ConnectionString ?? ConnectionStringOfSource) is { } missing)
+                throw new ConsensusConfigurationException(missing);
             throw Explain(cause);
         }
     }

@@ -70,8 +70,8 @@ internal sealed class PluginDatabase(DatabaseLink link, bool assumeDurable)
         if (!Exists(Names))
         {
             throw new IOException($"The table {Dialect.NameOf(Names)} of {Owner} does not exist, or this user may not see it. Create it, "
-                + "or turn on the plugin's auto-initialize (CreateTables, with AddConsensus). If the application creates it, it must do "
-                + "that before the host starts, between Build() and Run().");
+                + "or turn on the plugin's auto-initialize. If the application creates it, it must do that before the host starts, and "
+                + "before it uses a lock.");
         }
 
         if (Connector.IsJournal && Use(FindFault) is { } problem)
@@ -124,8 +124,8 @@ internal sealed class PluginDatabase(DatabaseLink link, bool assumeDurable)
             if (isThere())
                 return;
             throw new IOException($"The tables of {Owner} cannot be created ({ConnectionMistakes.WordsOf(failure.GetBaseException())}). "
-                + "Correct that, or create the tables yourself and turn off the plugin's auto-initialize. With AddConsensus, set "
-                + "TablePrefix if your application has a table of the same name, or set CreateTables to false.", failure);
+                + "Correct that, or create the tables yourself and turn off the plugin's auto-initialize. If your application has a "
+                + "table of the same name, give the plugin other table names.", failure);
         }
     }
 

@@ -11,9 +11,11 @@ namespace Akka.Consensus.Seats.Database;
 /// <param name="thread">The usual caller. Closing it ends all waits.</param>
 internal sealed class SeatRows(TableSql sql, DatabaseLink link, ShortColumn? column, SeatThread thread)
 {
+    public const string OtherPlugins = "with akka.consensus.journal.journal-plugin-id and snapshot-plugin-id";
+
     private const string AllowUpdates = "Seats must update their rows. Allow that, or give the seats tables of their own in another "
-        + "database, with akka.consensus.journal.journal-plugin-id and snapshot-plugin-id. To keep the state of an existing group, allow "
-        + "updates until you have taken a backup, and set akka.consensus.seats.restore-from.";
+        + $"database, {OtherPlugins}. To keep the state of an existing group, allow updates until you have taken a backup, and set "
+        + "akka.consensus.seats.restore-from.";
 
     public SeatThread Thread => thread;
 

@@ -7,10 +7,14 @@ internal static class SqlPlugin
 {
     public const string Name = "Akka.Persistence.Sql";
 
+    private const string ExtensionClass = $"{Name}.SqlPersistence, {Name}";
+
     /// <exception cref="ConsensusConfigurationException">The plugin is missing.</exception>
     public static Version Version => Extension.Assembly.GetName().Version!;
 
-    private static Type Extension => Type.GetType($"{Name}.SqlPersistence, {Name}")
+    public static bool IsPresent => Type.GetType(ExtensionClass) is not null;
+
+    private static Type Extension => Type.GetType(ExtensionClass)
         ?? throw new ConsensusConfigurationException($"{Name} is missing. Reference its package in your application.");
 
     /// <inheritdoc cref="Version" path="/exception"/>

@@ -49,9 +49,15 @@ internal sealed class SqliteDialect : PluginDialect
 
         // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
         var (mode, synchronous) = (connection.Query("PRAGMA journal_mode=WAL"), connection.Query("PRAGMA synchronous"));
+        if (mode is "memory")
+        {
+            return "is in memory, so no other replica could open it, and a restart would lose its votes. Name a file in the connection "
+                + "string. For one process without a database, as in a test, call WithConsensusForDevelopment.";
+        }
+
         return mode is "wal" && synchronous is long and >= SynchronousFull ? null
             : $"must be a file that syncs every commit, but its journal_mode is '{mode}' and synchronous is {synchronous}. Name a file "
-            + "on a local disk in its connection-string.";
+            + "on a local disk in the connection string.";
     }
 
     // On Windows, DriveInfo takes only paths with a drive letter. Elsewhere it describes the file system of any path.

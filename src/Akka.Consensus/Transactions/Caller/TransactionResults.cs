@@ -14,6 +14,9 @@ internal sealed class TransactionResults(ExtendedActorSystem system, ImmutableAr
     /// <summary>Reads the value of a refusal. A later release may have written it, and a failure must not hide the abort.</summary>
     public static Aborted AbortOf(ExtendedActorSystem system, Abort abort, ImmutableArray<string> participants)
     {
+        // The reason for a refusal may be the application's own text.
+        if (abort.Cause != AbortCause.Refused)
+            abort = abort with { Reason = SettingNames.Of(system).In(abort.Reason) };
         try
         {
             return Aborted.Of(abort, participants, abort.Value is null ? null : Operations.Read(system, abort.Value));
