@@ -31,7 +31,7 @@ public static class ConsensusServiceExtensions
     /// <param name="services">The application's services.</param>
     /// <param name="database">The kind of database.</param>
     /// <param name="connectionString">The same database for all replicas. It must exist. The replicas create their tables.</param>
-    /// <param name="section">The keys <c>Host</c>, <c>Port</c>, <c>Maps</c>, <c>Development</c>, <c>CreateTables</c>, <c>TablePrefix</c>,
+    /// <param name="section">The keys <c>Host</c>, <c>Port</c>, <c>Development</c>, <c>CreateTables</c>, <c>TablePrefix</c>,
     /// <c>Hardened</c> and <c>SystemName</c>, the properties of <see cref="ConsensusOptions"/>, and all keys of <c>akka.consensus</c>, such
     /// as <c>Client:MaxQueries</c>.</param>
     /// <param name="configure">Changes the options after they are read, for example to add state machines.</param>

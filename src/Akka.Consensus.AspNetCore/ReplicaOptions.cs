@@ -16,7 +16,7 @@ internal sealed class ReplicaOptions
 
     public int? Port { get; set; }
 
-    /// <summary>The names of the maps.</summary>
+    /// <summary>Has no effect, because a map needs no declaration. A configuration of 2.0 may have this key.</summary>
     public IReadOnlyList<string>? Maps { get; set; }
 
     /// <summary>Whether this process is a group of its own, without a database.</summary>

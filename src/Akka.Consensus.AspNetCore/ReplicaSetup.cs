@@ -51,8 +51,6 @@ internal sealed partial class ReplicaSetup(AkkaConfigurationBuilder akka, IServi
     {
         // Without actors of the application, a dead letter would only be noise.
         var settings = new Hocon("").Add(SettingNames.SectionKey, section.Path).Add("akka.log-dead-letters", _actors is [] ? false : null);
-        foreach (var map in _replica.Maps ?? [])
-            settings.Add($"akka.consensus.maps.{SettingValues.Quoted(map)}.strategy", "paxos");
         akka.AddHocon(settings.ToConfig(), HoconAddMode.Prepend)
             .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<CategoryLogger>())
             .WithConsensusThreads().WithConsensusReadinessCheck();

@@ -283,6 +283,7 @@ internal static class HelpTexts
         get, put, remove, list and watch work on maps with the strategy paxos. A value has up to 16 KiB. get writes exactly its bytes to a
         file or a pipe. A terminal, list and watch show text with its control characters replaced, and --json has the bytes in Base64.
         A watch reports every change, or that it has missed some. Then list the keys again.
+        The first write creates a map. Until then, it is empty.
 
         Examples:
           akka-consensus map put settings shop/colour green
@@ -294,7 +295,7 @@ internal static class HelpTexts
           akka-consensus map list settings shop/                             the keys that begin with shop/
           akka-consensus map watch settings shop/ --prefix --after 7         their changes after version 7, until Ctrl+C
 
-        Exit codes: 0 success; 1 the key is absent or has another version, the map is full, or there is no such map;
+        Exit codes: 0 success; 1 the key is absent or has another version, the map is full, or there are too many maps;
           64 invalid usage; 75 no response. After 75, a write may have taken effect.
         """;
 

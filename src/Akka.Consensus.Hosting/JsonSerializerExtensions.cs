@@ -17,7 +17,7 @@ public static class JsonSerializerExtensions
     // Akka.NET 1.6 uses further ids. Journals that release 0.7 wrote may have them.
     private const int LastReservedByAkka = 100;
 
-    // Akka.Consensus.Replication registers its serializer only when the maps start.
+    // Akka.Consensus.Replication.Strategies registers its serializer only when the maps start.
     private const int OfMaps = 2712;
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Replication;
 
@@ -11,9 +12,16 @@ namespace Akka.Consensus.Replication;
 /// <param name="BackupInterval">With backups: the time between two copies.</param>
 internal sealed record MapSettings(string Name, string Strategy, string ReadFrom, TimeSpan BackupInterval)
 {
-    private const int MaxNameLength = 64;
+    private static readonly string NameRule = $"must have 1 to {MapCatalog.MaxNameLength} ASCII letters, digits, '-' or '_'";
 
-    private static readonly Config Defaults = ConfigurationFactory.ParseString("""strategy = "", read-from = "", backup-interval = 10s""");
+    private static readonly Config Defaults =
+        ConfigurationFactory.ParseString($"""strategy = {Strategies.Paxos}, read-from = "", backup-interval = 10s""");
+
+    /// <summary>The settings of a map that has none in the configuration.</summary>
+    /// <exception cref="ArgumentException">The name is invalid.</exception>
+    public static MapSettings Undeclared(string name) => MapCatalog.IsMapName(name)
+        ? new MapSettings(name, Strategies.Paxos, ReadFrom: "", BackupInterval: default)
+        : throw new ArgumentException($"The name of the map '{name}' {NameRule}.", nameof(name));
 
     /// <summary>Reads the settings of all maps.</summary>
     /// <exception cref="ConsensusConfigurationException">A key is unknown, or a value is invalid.</exception>
@@ -30,9 +38,8 @@ internal sealed record MapSettings(string Name, string Strategy, string ReadFrom
     private static MapSettings Read(string name, Config maps, ConsensusSettings consensus)
     {
         var path = $"akka.consensus.maps.{name}";
-        if (name.Length > MaxNameLength || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-            throw new ConsensusConfigurationException(
-                $"The name of the map {path} must have 1 to {MaxNameLength} letters, digits, '-' or '_'.");
+        if (!MapCatalog.IsMapName(name))
+            throw new ConsensusConfigurationException($"The name of the map {path} {NameRule}.");
         if (!maps.Root.GetObject().GetKey(name).IsObject())
             throw new ConsensusConfigurationException($"{path} must be a section, such as {name} {{ strategy = {Strategies.Paxos} }}.");
         var own = maps.GetConfig(name);

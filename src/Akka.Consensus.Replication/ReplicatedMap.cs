@@ -1,6 +1,5 @@
 using Akka.Consensus.Locks;
-using Akka.Consensus.Replication.State;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 
 namespace Akka.Consensus.Replication;
 

@@ -9,8 +9,8 @@ namespace Akka.Consensus.Replication;
 public static class ReplicatedMapsServiceExtensions
 {
     /// <summary>
-    /// Registers <see cref="ReplicatedMaps"/>, and each <see cref="IReplicatedMap"/> as a keyed service under its name. Starts a voter's
-    /// copies with the host, whether or not anything injects them.
+    /// Registers <see cref="ReplicatedMaps"/>, and each <see cref="IReplicatedMap"/> as a keyed service under its name. Checks the
+    /// maps' settings and starts a voter's copies with the host, whether or not anything injects them.
     /// </summary>
     public static IServiceCollection AddReplicatedMaps(this IServiceCollection services)
     {

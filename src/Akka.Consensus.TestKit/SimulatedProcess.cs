@@ -52,8 +52,8 @@ public sealed class SimulatedProcess
     // Long enough for a session to end, also after a change of leader.
     private long Patience => 10 * VirtualTime.Microseconds(_run.Settings.Consensus.Client.SessionTimeToLive + TimeSpan.FromSeconds(1));
 
-    /// <summary>A map that <see cref="SimulationOptions.Hocon"/> gives the strategy <c>paxos</c>.</summary>
-    /// <exception cref="ArgumentException">There is no such map.</exception>
+    /// <summary>A map. Its first write creates it.</summary>
+    /// <exception cref="ArgumentException">The name is invalid, or the map has another strategy than Paxos.</exception>
     public IReplicatedMap Map(string name) => Life.Clients.Map(name);
 
     /// <summary>Runs code in this process, now and after each restart. If it throws, the run fails.</summary>

@@ -6,8 +6,11 @@ public sealed record SimulationOptions
     /// <summary>The number of voters, 1 to 9. The default is 3.</summary>
     public int Voters { get; init; } = 3;
 
-    /// <summary>Settings as in an application, such as <c>akka.consensus.client.session-ttl</c>, maps and state machines.</summary>
+    /// <summary>Settings as in an application, such as <c>akka.consensus.client.session-ttl</c> and state machines.</summary>
     public string Hocon { get; init; } = "";
+
+    /// <summary>Lets our own tests run a mutant.</summary>
+    internal Actors.VoterParts? Parts { get; init; }
 
     /// <summary>Factories of the application's state machines, by name. Each must return a new instance.</summary>
     public IDictionary<string, Func<IReplicatedStateMachine>> StateMachines { get; } =

@@ -40,6 +40,7 @@ public sealed class Consensus : IExtension
             CertificateExpiry = Remoting.TcpTransport.TlsOf(system) is { NotAfter: not null } tls ? () => tls.NotAfter.Value : null,
             Foreign = Peers.Identity.Foreign,
         };
+        Maps.StrategyPackage.Require(Settings.FounderMaps.Names);
         StateMachines = StateMachineSetup.RegisteredAt(system, Settings.DataDirectory);
         if (!system.Settings.HasCluster)
             return;

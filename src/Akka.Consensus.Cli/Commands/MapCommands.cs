@@ -50,7 +50,7 @@ internal static class MapCommands
     private static async Task<Ask> ConnectAsync(ClusterConnection connection, string map, CancellationToken stop)
     {
         var system = (ExtendedActorSystem)connection.System;
-        system.Settings.InjectTopLevelFallback(ReplicatedMaps.DefaultConfig());
+        system.Settings.InjectTopLevelFallback(OtherStrategies.DefaultConfig());
         var status = await connection.Locks.GetStatusAsync(ClusterQuery.Patience, stop);
         var voter = status.Members.Single(m => m.Id == status.AnsweredBy);
         var admin = system.Provider.ResolveActorRef($"{voter.Address}/system/{MapAdmin.Name}");

@@ -77,7 +77,7 @@ internal static class MapKeyCommands
     private static Command Create(string verb, string description, Argument[] arguments, Option[] options, Run run,
         Option<bool>? json = null)
     {
-        var name = new Argument<string>("MAP") { Description = "The map's name in akka.consensus.maps." };
+        var name = new Argument<string>("MAP") { Description = "The map's name." };
         var command = new Command(verb, description) { name };
         json ??= ClusterQuery.JsonOption();
         Array.ForEach(arguments, command.Add);
@@ -85,11 +85,11 @@ internal static class MapKeyCommands
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => ClusterQuery.AskAsync(access.From(parsed), async (IReplicatedLocks locks, CancellationToken stop) =>
         {
-            var settings = new MapSettings(parsed.GetRequiredValue(name), Strategies.Paxos, ReadFrom: "", BackupInterval: default);
             var session = ((ReplicatedLocks)locks).Client;
-            var map = new PaxosMap(new ReplicatedStateMachines(session, session.Settings.RequestTimeout, version: 1), settings, near: null);
+            var machines = new ReplicatedStateMachines(session, session.Settings.RequestTimeout, version: 1);
             try
             {
+                var map = new PaxosMap(machines, MapSettings.Undeclared(parsed.GetRequiredValue(name)), near: null);
                 return await run(parsed, map, parsed.GetValue(json), stop);
             }
             catch (ArgumentException wrong)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Cli;
@@ -60,7 +61,9 @@ internal static class StateMachinesCommand
             }
 
             await admin.RetireAsync(name, stop);
-            return $"'{name}' is retired. Its name is free when no voter has it registered.";
+            return MapCatalog.IsMap(name)
+                ? $"'{name}' is retired. The map is empty, and a write creates it again."
+                : $"'{name}' is retired. Its name is free when no voter has it registered.";
         });
         command.Add(force);
         return command;

@@ -68,7 +68,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     }
 
     /// <summary>The version that a voter last reported; null if it has not answered in this configuration.</summary>
-    public int? VersionOf(NodeId node) => node == self ? Versions.Current : _heard.GetValueOrDefault(node).Reply?.Version;
+    public virtual int? VersionOf(NodeId node) => node == self ? Versions.Current : _heard.GetValueOrDefault(node).Reply?.Version;
 
     /// <summary>Whether another voter has replied to a heartbeat in this configuration.</summary>
     public bool HasReplied(NodeId node) => _heard.ContainsKey(node);

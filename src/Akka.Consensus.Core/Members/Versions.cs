@@ -26,7 +26,10 @@ internal static class Versions
     /// <summary>Adds the batches of Paxos Commit, stacked votes, and <see cref="Membership.HasSeats"/>.</summary>
     public const int Sixth = 6;
 
-    /// <summary>Adds <see cref="Locks.ForceRelease.Target"/>, and moves the tokens of a group with seats to the usual epoch.</summary>
+    /// <summary>
+    /// Adds <see cref="Locks.ForceRelease.Target"/> and <see cref="StateMachines.OpenMap"/>, and moves the tokens of a group with seats to
+    /// the usual epoch.
+    /// </summary>
     public const int Seventh = 7;
 
     /// <summary>The oldest format in which a leader takes commands.</summary>

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Core.Replica;
 
@@ -61,7 +62,7 @@ internal sealed class HeldQueries(GroupSettings settings)
     /// <summary>Takes an answer of the built-in state machine, or a refusal.</summary>
     public void Answer(Query query, ReplicaAnswer answer, Effects effects)
     {
-        Query? next = null;
+        var next = (answer as StateMachineQueryAnswer)?.Next;
         if (query is EventQuery { After: { } after } asked && answer is EventQueryAnswer page && page.Since <= after)
         {
             // The earlier checks found no event between the client's position and this one, so forgetting that part leaves no gap.

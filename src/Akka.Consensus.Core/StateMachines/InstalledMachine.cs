@@ -45,7 +45,7 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
     /// <summary>What this node lacks.</summary>
     public string Lack => $"The log has commands for the state machine '{name}' of the kind {kind}, but this node "
         + (known is null ? "has no state machine with that name" : $"has registered a {known.Kind} under that name")
-        + $". Register {kind} as '{name}', as on the other voters (a map needs the strategy paxos), and restart the node.";
+        + $". Register {kind} as '{name}', as on the other voters, and restart the node.";
 
     /// <summary>How it is, and what to do about it.</summary>
     public (StateMachineCondition Condition, string Problem) ConditionAt(TimeSpan now)
@@ -59,8 +59,7 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
         if (Registered is null && Lane.Copy.IsUnused)
             return (StateMachineCondition.Missing, "");
         if (Registered is null)
-            return (StateMachineCondition.Missing,
-                $"{Lack} To delete its data instead, run `akka-consensus state-machines retire {name}`.");
+            return (StateMachineCondition.Missing, Lack);
         var found = Lane.FindObstacle(now) ?? (Verdict, Lane.Saver.Failure) switch
         {
             (StateMachineCondition.Differs, _) => (Verdict, $"The state machine '{name}' is unavailable on this node, because its state "

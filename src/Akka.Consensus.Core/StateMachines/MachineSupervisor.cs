@@ -24,6 +24,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     /// <summary>The state machines of this node. As the leader, it installs those that the log lacks.</summary>
     public IReadOnlyList<RegisteredStateMachine> Registered { get; set; } = [];
 
+    /// <inheritdoc cref="StateMachineTable.Maps"/>
+    public MapCatalog? Maps { get; set; }
+
     /// <summary>Admits or refuses commands.</summary>
     public CommandAdmission Admission { get; init; } = new(settings);
 
@@ -62,7 +65,7 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
                 _machines.Add(report.Name, machine = new WatchedMachine(self, settings));
             if (machine is null)
                 continue;
-            machine.Add(now, report);
+            machine.Add(now, RetireAdvice.RemoveFrom(report));
             if (machine.Recent(now, Membership) is { Own: { Digest: { } digest } own } reports && Judge(reports) is { } verdict
                 && (verdict != own.Condition || own.IsSuspect != (verdict == StateMachineCondition.Differs) || reports.IsConfirmed))
             {
@@ -72,15 +75,26 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
         }
     }
 
-    /// <summary>The command to propose: a client's own, or its refusal.</summary>
+    /// <summary>The command to propose: a client's own, its refusal, or an <see cref="OpenMap"/>.</summary>
     public virtual Command Admit(TimeSpan now, Command command)
     {
         if (command is not SessionRequest { Body: ApplyCommand apply } request)
             return command;
 
+        var name = MachineAddress.Parse(apply.StateMachine).Name;
+        var machine = _machines.GetValueOrDefault(apply.StateMachine) ?? _machines.GetValueOrDefault(name);
+        var mayBeAbsent = machine is null or { Own.Condition: StateMachineCondition.Retired };
+        if (mayBeAbsent && Maps is { } maps && MapCatalog.IsMap(name) && Membership.Level >= Versions.Seventh)
+        {
+            return request with
+            {
+                Body = maps.HasOtherStrategy(name)
+                    ? new RefuseCommand(Refusal.OtherStrategy)
+                    : new OpenMap(name, MayCreate: maps.ChangesEmptyMap(apply.Command)),
+            };
+        }
+
         // Before its first check, the learners would call the state machine themselves.
-        var machine = _machines.GetValueOrDefault(apply.StateMachine)
-            ?? _machines.GetValueOrDefault(MachineAddress.Parse(apply.StateMachine).Name);
         var refusal = machine is not null
             ? Admission.Admit(now, machine, Membership, isOldest: request.Sequence - request.Acknowledged == 1)
             : Registered.Any(known => known.IsNamedBy(apply.StateMachine)) ? Refusal.Busy : Refusal.NotInstalled;
@@ -126,7 +140,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     /// <summary>The recent reports that fit into a status: see <see cref="StatusAnswer.Machines"/>.</summary>
     public IReadOnlyList<MachineReport> Describe(TimeSpan now)
     {
-        var reports = _machines.Values.SelectMany(m => m.RecentReports(now)).OrderBy(r => (r.Problem.Length == 0, r.Node != self));
+        var reports = _machines.Values.Where(m => m.Own.Condition != StateMachineCondition.Retired || !MapCatalog.IsMap(m.Own.Name))
+            .SelectMany(m => RetireAdvice.AddTo([.. m.RecentReports(now)], Membership))
+            .OrderBy(r => (r.Problem.Length == 0, r.Node != self));
         return Pieces.Of(reports.Select(r => r with { Load = default }), r => r.Size, maxItems: MachineReports.MaxReports)
             .FirstOrDefault([]);
     }

@@ -81,6 +81,15 @@ internal enum Refusal
 
     /// <summary>A voter keeps too many commands that it could not apply or save.</summary>
     Full = 5,
+
+    /// <summary>The map does not exist, and the command would write nothing to it.</summary>
+    NoMap = 6,
+
+    /// <summary>The map does not exist, and the group has <see cref="MapCatalog.MaxMaps"/>.</summary>
+    TooManyMaps = 7,
+
+    /// <summary>The answering node has a map of this name with another strategy than Paxos.</summary>
+    OtherStrategy = 8,
 }
 
 /// <summary>
@@ -123,4 +132,8 @@ internal sealed record StateMachineQuery(ClientId Client, long Id, string StateM
 /// <summary>The answer to <see cref="StateMachineQuery"/>.</summary>
 /// <param name="Id">The number of the query.</param>
 /// <param name="Answer">The answer, of the same kinds as for a command.</param>
-internal sealed record StateMachineQueryAnswer(long Id, Answer Answer) : ReplicaAnswer, IQueryAnswer;
+internal sealed record StateMachineQueryAnswer(long Id, Answer Answer) : ReplicaAnswer, IQueryAnswer
+{
+    /// <summary>If a map that does not exist has no changes: the query that continues after this answer. It is never sent.</summary>
+    public Query? Next { get; init; }
+}

@@ -33,6 +33,9 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     /// <summary>The limits of the lanes.</summary>
     public GroupSettings Settings { get; init; } = new();
 
+    /// <summary>The code of the maps; null if this table runs none but the registered ones.</summary>
+    public MapCatalog? Maps { get; init; }
+
     /// <summary>A random positive number that identifies this table in all processes; 0 for one that is never enrolled.</summary>
     public long Instance { get; set; }
 
@@ -65,6 +68,7 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     public Answer Apply(LogIndex index, RequestId id, Request request) => request switch
     {
         ApplyCommand apply => Apply(index, id, apply),
+        OpenMap open => new NoSuchStateMachine(Open(open)),
         RefuseCommand refused => new NoSuchStateMachine(refused.Reason),
         _ => inner.Apply(index, id, request),
     };
@@ -73,9 +77,8 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     {
         switch (command)
         {
-            case InstallStateMachine install when _installed.TryAdd(install.Name, NewMachine(install.Name, install.Kind)):
-                _changes.Add(new InstalledStateMachine(install.Name));
-                _touched.Add(install.Name);
+            case InstallStateMachine install when !_installed.ContainsKey(install.Name):
+                Install(NewMachine(install.Name, install.Kind));
                 break;
             case EnrollInstance enrolled:
                 if (enrolled.Instance == Instance)
@@ -148,6 +151,8 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     {
         if (query is not StateMachineQuery asked)
             return inner.Answer(now, applied, query);
+        if (Maps is { } maps && MachineAddress.Parse(asked.StateMachine).Name is var name && IsEmptyMap(name))
+            return AnswerForEmptyMap(maps, name, asked);
         return Answer(now, applied, asked) is { } answer ? new StateMachineQueryAnswer(asked.Id, answer) : null;
     }
 
@@ -163,7 +168,56 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     /// <summary>Whether a version is in effect under these terms.</summary>
     protected virtual bool IsInEffect(int version, MachineTerms terms) => version <= terms.Version;
 
-    private InstalledMachine NewMachine(string name, string kind) => new(name, kind, registered.FirstOrDefault(r => r.Name == name));
+    private InstalledMachine NewMachine(string name, string kind) =>
+        new(name, kind, Maps?.Find(name, kind) ?? registered.FirstOrDefault(r => r.Name == name));
+
+    private void Install(InstalledMachine machine)
+    {
+        _installed[machine.Name] = machine;
+        _changes.Add(new InstalledStateMachine(machine.Name));
+        _touched.Add(machine.Name);
+    }
+
+    private void Remove(InstalledMachine retired)
+    {
+        _installed.Remove(retired.Name);
+        _changes.Add(new InstalledStateMachine(retired.Name) { IsForgotten = true });
+    }
+
+    private Refusal Open(OpenMap open)
+    {
+        var former = _installed.GetValueOrDefault(open.Name);
+        if (former is { IsRetired: false })
+            return Refusal.Busy;
+        if (!open.MayCreate)
+            return Refusal.NoMap;
+        var others = _installed.Values.Where(m => m != former && MapCatalog.IsMap(m.Name)).ToLookup(m => m.IsRetired);
+        if (others[false].Count() >= MapCatalog.MaxMaps)
+            return Refusal.TooManyMaps;
+        foreach (var retired in others[true].Skip(MapCatalog.MaxRetired))
+            Remove(retired);
+
+        // The operator's client may still repeat its request, which must not retire the successor too.
+        var map = NewMachine(open.Name, former is null ? MapCatalog.FirstKind : MapCatalog.SuccessorKind);
+        map.Handled = former?.Handled ?? 0;
+        Install(map);
+        return Refusal.Busy;
+    }
+
+    private bool IsEmptyMap(string name) => _installed.GetValueOrDefault(name) is null or { Lane: null, Inline: null }
+        && MapCatalog.IsMap(name);
+
+    /// <summary>A map that does not exist reads as an empty one. A watch of it waits, as for any other change.</summary>
+    private StateMachineQueryAnswer AnswerForEmptyMap(MapCatalog maps, string name, StateMachineQuery asked)
+    {
+        if (maps.HasOtherStrategy(name))
+            return new StateMachineQueryAnswer(asked.Id, new NoSuchStateMachine(Refusal.OtherStrategy));
+        var terms = MachineTerms.None with { Version = maps.First.FirstVersion };
+        var empty = new MachineRunner(maps.First with { Name = name }, report);
+        empty.Start(terms, saved: null);
+        var answer = empty.Query(terms, asked.Question);
+        return new StateMachineQueryAnswer(asked.Id, answer) { Next = empty.FindNext(asked, answer) };
+    }
 
     private MachineLane NewLane(InstalledMachine machine, MachineCopy copy) => machine.Registered is { } known
         ? new MachineLane(machine.Name, copy, () => new MachineRunner(known, report), known.Version, Settings)
@@ -221,7 +275,7 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     private Answer? Answer(TimeSpan now, LogIndex applied, StateMachineQuery asked)
     {
         if (Find(asked.StateMachine, out var refusal) is not { } machine)
-            return new NoSuchStateMachine(IsAboutToBeInstalled(asked, refusal) ? Refusal.Busy : refusal);
+            return new NoSuchStateMachine(refusal == Refusal.NotInstalled ? RefusalBeforeLane(asked) : refusal);
         if (machine.Lane is not { } lane)
             return AnswerInline(machine, asked);
         if (machine.ConditionAt(now).Condition > StateMachineCondition.Disputed)
@@ -232,9 +286,14 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
 
     /// <summary>
     /// Only the leader answers a linearizable query. It installs the state machines that its node has registered, and gives them lanes.
+    /// Another node that has the code says so, which tells a rollout from a wrong name.
     /// </summary>
-    private bool IsAboutToBeInstalled(StateMachineQuery asked, Refusal refusal) =>
-        refusal == Refusal.NotInstalled && asked.IsLinearizable && registered.Any(known => known.IsNamedBy(asked.StateMachine));
+    private Refusal RefusalBeforeLane(StateMachineQuery asked)
+    {
+        if (!registered.Any(known => known.IsNamedBy(asked.StateMachine)))
+            return Refusal.NotInstalled;
+        return asked.IsLinearizable ? Refusal.Busy : Refusal.Stopped;
+    }
 
     private Answer AnswerInline(InstalledMachine machine, StateMachineQuery asked)
     {
@@ -286,8 +345,7 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
                 machine.Sessions.Clear();
                 break;
             case (ForgetMachine, _) when machine.IsRetired:
-                _installed.Remove(machine.Name);
-                _changes.Add(new InstalledStateMachine(machine.Name) { IsForgotten = true });
+                Remove(machine);
                 break;
             case (RepairMachine repair, { Saver: var saver }):
                 machine.Repair = (repair.Source, index);

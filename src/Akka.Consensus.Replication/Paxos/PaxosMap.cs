@@ -1,8 +1,8 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Feeds;
 using Akka.Consensus.Locks;
-using Akka.Consensus.Replication.State;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Google.Protobuf;
 
 namespace Akka.Consensus.Replication.Paxos;
@@ -99,8 +99,7 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
     {
         command.KnowsFailures = true;
         var target = command.Writes.All(w => w.Kind == MapWrite.Types.Kind.Put) ? _machines : Complete;
-        var result = MapResult.Parser.ParseFrom((await AskAsync(
-            () => target.ApplyAsync(_machine, command.ToByteArray(), limit, cancellationToken)).ConfigureAwait(false)).Span);
+        var result = MapResult.Parser.ParseFrom((await AskAsync(ApplyAsync).ConfigureAwait(false)).Span);
         return result.Failure switch
         {
             MapResult.Types.Failure.None => result,
@@ -111,6 +110,19 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
             _ => throw new MapFullException($"The map '{Name}' is full, and nothing was written. Remove keys, or write smaller values. "
                 + "If the voters' memory sets the limit, give them more."),
         };
+
+        async Task<ReadOnlyMemory<byte>> ApplyAsync()
+        {
+            var bytes = command.ToByteArray();
+            try
+            {
+                return await target.ApplyAsync(_machine, bytes, limit, cancellationToken).ConfigureAwait(false);
+            }
+            catch (StateMachineException refused) when (refused.Refusal == Refusal.NoMap)
+            {
+                return MapStateMachine.ApplyToEmpty(bytes).ToByteArray();
+            }
+        }
     }
 
     protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
@@ -145,7 +157,7 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         }
         catch (StateMachineException)
         {
-            return null; // it has not yet applied the entry with which the map begins
+            return null; // another node may be able to answer
         }
     }
 
@@ -188,7 +200,7 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         {
             return await ask().ConfigureAwait(false);
         }
-        catch (StateMachineException failed) when (failed.IsStopped)
+        catch (StateMachineException failed) when (failed.Refusal == Refusal.Stopped)
         {
             throw new ConsensusUnavailableException($"The map '{Name}' is unavailable. {failed.Message}");
         }

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Feeds;
 using Akka.Consensus.Locks;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Google.Protobuf;
 
 namespace Akka.Consensus.Replication.Paxos;

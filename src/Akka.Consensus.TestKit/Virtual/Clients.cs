@@ -43,10 +43,13 @@ internal sealed class Clients
 
     public LockStory Story { get; }
 
-    /// <exception cref="ArgumentException">No map of that name has the strategy paxos.</exception>
-    public IReplicatedMap Map(string name) => _run.Settings.Maps.FirstOrDefault(m => m.Name == name) is { Strategy: Strategies.Paxos } map
-        ? CollectionsMarshal.GetValueRefOrAddDefault(_maps, name, out _) ??= new(StateMachines, map, map.Nearest(_run.Settings.Consensus))
-        : throw new ArgumentException($"Add \"akka.consensus.maps.{name}.strategy = paxos\" to "
-            + $"{nameof(SimulationOptions)}.{nameof(SimulationOptions.Hocon)}. "
-            + $"The other strategies need a {nameof(ConsensusTestCluster)}.", nameof(name));
+    /// <exception cref="ArgumentException">The name is invalid, or the map has another strategy than Paxos.</exception>
+    public IReplicatedMap Map(string name)
+    {
+        var map = _run.Settings.Maps.FirstOrDefault(m => m.Name == name) ?? MapSettings.Undeclared(name);
+        if (map.Strategy != Strategies.Paxos)
+            throw new ArgumentException($"The strategy {map.Strategy} of '{name}' needs a {nameof(ConsensusTestCluster)}.", nameof(name));
+        ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(_maps, name, out _);
+        return known ??= new(StateMachines, map, map.Nearest(_run.Settings.Consensus));
+    }
 }

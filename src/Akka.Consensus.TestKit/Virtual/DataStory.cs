@@ -6,7 +6,8 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks.Session;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
+using Google.Protobuf;
 
 namespace Akka.Consensus.TestKit.Virtual;
 
@@ -42,6 +43,8 @@ internal sealed class DataStory(SimulationRun run, string who)
             return $"applies {Show(request.Command.Bytes)} to '{name}': {(result is null ? failure : Show(result.Result.Bytes))}";
         var command = MapCommand.Parser.ParseFrom(request.Command.Bytes.Span);
         var conditions = string.Concat(command.Reads.Select(read => $", if '{read.Key}' has version {read.Version}"));
+        if (outcome is CommandAnswered { Answer: NoSuchStateMachine { Reason: Core.StateMachines.Refusal.NoMap } })
+            result = new CommandResult(new Value(MapStateMachine.ApplyToEmpty(request.Command.Bytes).ToByteArray()));
         var end = result is null ? failure : MapResult.Parser.ParseFrom(result.Result.Bytes.Span) switch
         {
             { IsWritten: true } written => $"version {written.Version}",

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Replication;
 
@@ -14,6 +15,9 @@ internal sealed record SimulatedSettings(int Voters, ConsensusSettings Consensus
     // Reading HOCON takes longer than a short test does.
     private static readonly ConcurrentDictionary<string, (Config, ConsensusSettings)> Known = new();
 
+    /// <inheritdoc cref="SimulationOptions.Parts"/>
+    public VoterParts? Parts { get; private init; }
+
     /// <exception cref="ArgumentOutOfRangeException">The number of voters is not possible.</exception>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
     public static SimulatedSettings Of(SimulationOptions options)
@@ -27,6 +31,9 @@ internal sealed record SimulatedSettings(int Voters, ConsensusSettings Consensus
         });
         return new SimulatedSettings(options.Voters, consensus, MapSettings.Read(config, consensus),
             StateMachineSetup.RegisteredBy(config, new StateMachineSetup(options.StateMachines.AsReadOnly()), (_, _) => null),
-            new Lazy<Config>(() => SimulatedActors.Configure(ConfigurationFactory.ParseString(options.Hocon))));
+            new Lazy<Config>(() => SimulatedActors.Configure(ConfigurationFactory.ParseString(options.Hocon))))
+        {
+            Parts = options.Parts,
+        };
     }
 }

@@ -19,7 +19,7 @@ internal sealed class Voters
         var quorum = Quorum.Majority([.. Nodes.Select(node => node.Id)]);
         foreach (var node in Nodes)
         {
-            var cores = VoterCores.Of(node.Id, quorum, settings.Consensus, settings.Machines, random, wallClock: null);
+            var cores = VoterCores.Of(node.Id, quorum, settings.Consensus, settings.Machines, random, wallClock: null, settings.Parts);
             var log = timeline.LogOf(node.Name);
 
             // A simulation has no transactions.

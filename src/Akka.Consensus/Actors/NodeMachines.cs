@@ -12,6 +12,9 @@ internal sealed record NodeMachines(IReadOnlyList<RegisteredStateMachine> Regist
     /// <summary>Called with the name of a state machine and the exception that it threw.</summary>
     public Action<string, Exception> Failed { get; init; } = (_, _) => { };
 
+    /// <inheritdoc cref="StateMachineTable.Maps"/>
+    public MapCatalog? Maps { get; init; }
+
     /// <inheritdoc cref="ConsensusSettings.SkippedCommands"/>
     public IReadOnlySet<LogIndex>? Skipped { get; init; }
 }

@@ -47,6 +47,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
     /// <inheritdoc cref="Reconfigurer.IsSoleFounder"/>
     public bool IsSoleFounder { get; init; } = quorum.Members.Length == 1;
 
+    /// <inheritdoc cref="StateMachineTable.Maps"/>
+    public MapCatalog? MapCode { get; init; }
+
     private FounderMaps Maps { get; init; } = FounderMaps.None;
 
     private IReadOnlySet<LogIndex>? Skipped { get; init; }
@@ -65,12 +68,14 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
 
     /// <summary>A voter with an application's settings.</summary>
     public static VoterCores Of(NodeId self, Quorum quorum, ConsensusSettings settings, IReadOnlyList<RegisteredStateMachine> registered,
-        Random random, Func<TimeSpan>? wallClock)
+        Random random, Func<TimeSpan>? wallClock, VoterParts? parts = null)
     {
         return new(self, quorum, settings.Limits, settings.Commit, () => registered, NewRoster, random.NextInt64,
             () => random.NextInt64(1, Command.MaxNumber), wallClock)
         {
+            Parts = parts ?? new(),
             Maps = settings.FounderMaps,
+            MapCode = StateMachineSetup.MapCode with { Others = settings.FounderMaps.Names },
             Skipped = settings.SkippedCommands,
         };
 
@@ -115,7 +120,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
     public AdministeredLeader NewProposer()
     {
         var (machines, roster) = (Parts.NewSupervisor(self, limits with { HeapBytes = HeapBytes }), newRoster());
-        machines.Registered = registered();
+        (machines.Registered, machines.Maps) = (registered(), MapCode);
         var role = Parts.NewLeaderRole(self, quorum, limits, Parts.NewProposer(self, quorum, limits),
             [new StateMachineInstaller(machines.Registered), machines]);
         (role.WallClock, role.TokenClock) = (wallClock, TokenClock);
@@ -131,7 +136,8 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, GroupSettings limit
     public (ReplicaRole Role, MachineKeeper Keeper, LockTable Locks) NewLearner(Action<string, Exception> failed,
         Action<MachineReport>? changed)
     {
-        var sessions = Parts.NewTable(TableLimits.Standard, new NodeMachines(registered(), limits) { Failed = failed, Skipped = Skipped });
+        var sessions = Parts.NewTable(TableLimits.Standard,
+            new NodeMachines(registered(), limits) { Failed = failed, Skipped = Skipped, Maps = MapCode });
         var machines = (StateMachineTable)sessions.Inner;
         var locks = (LockTable)machines.Inner;
         (locks.Queries, machines.Instance) = (limits, newInstance());

@@ -73,7 +73,7 @@ internal class VoterParts
     public virtual LockTable NewLocks(TableLimits limits) => new(limits);
 
     public virtual StateMachineTable NewMachines(IRequestStateMachine locks, NodeMachines machines) =>
-        new(locks, machines.Registered, machines.Failed, machines.Skipped) { Settings = machines.Settings };
+        new(locks, machines.Registered, machines.Failed, machines.Skipped) { Settings = machines.Settings, Maps = machines.Maps };
 
     public virtual MachineKeeper NewKeeper(NodeId self, GroupSettings settings, Learner learner, StateMachineTable table) =>
         new(self, settings, learner, table);

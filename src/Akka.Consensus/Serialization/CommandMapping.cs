@@ -172,6 +172,9 @@ internal static class CommandMapping
             case ApplyCommand apply:
                 proto.Apply = StateMachineMapping.ToProto(apply.StateMachine, apply.Command);
                 break;
+            case OpenMap open:
+                proto.OpenMap = new Proto.OpenMap { Name = open.Name, MayCreate = open.MayCreate };
+                break;
             case RefuseCommand refused:
                 proto.Refuse = (int)refused.Reason;
                 break;
@@ -203,6 +206,7 @@ internal static class CommandMapping
                 new EndSession(new SessionId(request.EndSession.Session), request.EndSession.By),
             Proto.SessionRequest.BodyOneofCase.CancelSequence => new CancelAcquire(request.Name, request.CancelSequence),
             Proto.SessionRequest.BodyOneofCase.Apply => StateMachineMapping.FromProto(request.Apply),
+            Proto.SessionRequest.BodyOneofCase.OpenMap => new OpenMap(request.OpenMap.Name, request.OpenMap.MayCreate),
             Proto.SessionRequest.BodyOneofCase.Refuse => new RefuseCommand((Refusal)request.Refuse),
             _ => throw Unknown("request"),
         };

@@ -35,6 +35,8 @@ internal static class StateMachineMapping
     {
         CommandResult { Result: var result } => new Proto.StateMachineAnswer { Result = ByteString.CopyFrom(result.Bytes.Span) },
         CommandFailed => new Proto.StateMachineAnswer { Failed = new Proto.Empty() },
+        NoSuchStateMachine { Reason: >= Refusal.NoMap and var reason } =>
+            new Proto.StateMachineAnswer { Unknown = new Proto.Empty(), MapRefusal = (int)reason },
         NoSuchStateMachine refused => new Proto.StateMachineAnswer { Unknown = new Proto.Empty(), Refusal = (int)refused.Reason },
         _ => null,
     };
@@ -43,7 +45,7 @@ internal static class StateMachineMapping
     {
         Body.Result => new CommandResult(new Value(answer.Result.Span)),
         Body.Failed => new CommandFailed(),
-        Body.Unknown => new NoSuchStateMachine((Refusal)answer.Refusal),
+        Body.Unknown => new NoSuchStateMachine((Refusal)Math.Max(answer.Refusal, answer.MapRefusal)),
         _ => throw CommandMapping.Unknown("answer"),
     };
 

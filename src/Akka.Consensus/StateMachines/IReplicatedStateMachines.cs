@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus;
@@ -31,8 +32,8 @@ public interface IReplicatedStateMachines
     /// <exception cref="StateMachineException">The state machine threw an exception, or the voters have none of that name.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived before the timeout or the loss of the session. The command may have been
     /// applied, or may still be. Only the state machine's own state shows it.</exception>
-    /// <exception cref="ConsensusUnavailableException">The cluster could not be reached in time, or is still starting. The command is not
-    /// applied.</exception>
+    /// <exception cref="ConsensusUnavailableException">The cluster could not be reached in time, or is still starting, or the state
+    /// machine or its version is still being rolled out. The command is not applied.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress. The command is not applied.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     Task<ReadOnlyMemory<byte>> ApplyAsync(string name, ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
@@ -49,7 +50,8 @@ public interface IReplicatedStateMachines
     /// <exception cref="ArgumentException">The name is invalid, or the query is too large.</exception>
     /// <exception cref="StateMachineException">The state machine threw an exception, or the answering voter has none of that
     /// name.</exception>
-    /// <exception cref="ConsensusUnavailableException">No answer arrived in time, or the cluster is still starting.</exception>
+    /// <exception cref="ConsensusUnavailableException">No answer arrived in time, or the cluster is still starting, or the state machine
+    /// or its version is still being rolled out.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress.</exception>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     Task<ReadOnlyMemory<byte>> QueryAsync(string name, ReadOnlyMemory<byte> query, Consistency consistency = default,
@@ -61,6 +63,6 @@ public interface IReplicatedStateMachines
 /// </summary>
 public sealed class StateMachineException(string message) : Exception(message)
 {
-    /// <summary>Whether no voter answered for the state machine. Another one may do so later.</summary>
-    internal bool IsStopped { get; init; }
+    /// <summary>Why the call did not reach the state machine; null if it did.</summary>
+    internal Refusal? Refusal { get; init; }
 }

@@ -17,9 +17,8 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     private readonly int _version;
 
     internal ReplicatedStateMachines(ActorSystem system)
-        : this(((ReplicatedLocks)ReplicatedLocks.Get(system)).Client, Consensus.Get(system).Settings.RequestTimeout, version: 1)
-    {
-    }
+        : this(((ReplicatedLocks)ReplicatedLocks.Get(system)).Client, Consensus.Get(system).Settings.RequestTimeout, version: 1) =>
+        Local = Consensus.Get(system).StateMachines;
 
     internal ReplicatedStateMachines(SessionClient session, TimeSpan usual, int version) =>
         (_session, _usual, _version) = (session, usual, version);
@@ -40,6 +39,9 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     /// <inheritdoc cref="Query.Feed"/>
     internal long Feed { get; init; }
 
+    /// <summary>The state machines that this process has registered.</summary>
+    private IReadOnlyList<RegisteredStateMachine> Local { get; init; } = [];
+
     private TimeSpan Now => _session.Runtime.Now;
 
     /// <inheritdoc/>
@@ -54,7 +56,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(version, StateMachineLimits.MaxVersion);
-        return new ReplicatedStateMachines(_session, _usual, version);
+        return new ReplicatedStateMachines(_session, _usual, version) { Local = Local };
     }
 
     /// <inheritdoc/>
@@ -73,7 +75,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
                 throw Failure((NotAcquired)outcome, name);
             if (answered.Answer is not NoSuchStateMachine refused)
                 return ResultOf(name, answered.Answer);
-            retries ??= new RefusalRetries(_session, new MachineAddress(name, _version), begun, limit);
+            retries ??= NewRetries(name, begun, limit);
             if (!await retries.WaitAsync(refused.Reason, cancellationToken).ConfigureAwait(false))
                 return ResultOf(name, refused);
         }
@@ -91,7 +93,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
             var answer = await AskAsync(name, query, consistency, only: null, limit, cancellationToken).ConfigureAwait(false);
             if (answer.Answer is not NoSuchStateMachine refused)
                 return ResultOf(name, answer.Answer);
-            retries ??= new RefusalRetries(_session, new MachineAddress(name, _version), begun, limit);
+            retries ??= NewRetries(name, begun, limit);
             if (!await retries.WaitAsync(refused.Reason, cancellationToken).ConfigureAwait(false))
                 return ResultOf(name, refused);
 
@@ -109,6 +111,12 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         var answer = await AskAsync(name, query, Consistency.Eventual, voter, timeout, cancellationToken).ConfigureAwait(false);
         return (ResultOf(name, answer.Answer), answer.Applied);
     }
+
+    private RefusalRetries NewRetries(string name, TimeSpan begun, TimeSpan limit) =>
+        new(_session, new MachineAddress(name, _version), begun, limit)
+        {
+            IsRegisteredHere = Local.Any(known => known.Name == name && known.Version >= _version),
+        };
 
     private Task<StateMachineQueryAnswer> AskAsync(string name, ReadOnlyMemory<byte> query, Consistency consistency, NodeId? only,
         TimeSpan? timeout, CancellationToken cancellationToken)
@@ -135,7 +143,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
             + "commands, or make it faster."),
         NoSuchStateMachine refused => throw new StateMachineException(_session.Settings.Names.In(Explain(name, refused.Reason)))
         {
-            IsStopped = refused.Reason == Refusal.Stopped,
+            Refusal = refused.Reason,
         },
         _ => throw new StateMachineException(
             $"The state machine '{name}' threw an exception, or returned more than {StateMachineLimits.MaxBytes} bytes. "
@@ -150,10 +158,12 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
             + "Run `akka-consensus state-machines` to see why.",
         Refusal.Version =>
             $"Version {_version} of the state machine '{name}' is not in effect. Every voter must be running with that version.",
+        Refusal.TooManyMaps => $"It cannot be created, because the group has reached its limit of {MapCatalog.MaxMaps} maps. Use prefixes "
+            + "of keys in one map, or delete a map that is no longer used with `akka-consensus state-machines retire`.",
+        Refusal.OtherStrategy => "The voters have it with another strategy than paxos. Only a member of the cluster that has the same "
+            + "strategy in akka.consensus.maps can use it.",
         _ => $"The voters have no state machine '{name}'. "
-            + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
-                ? "Configure the map on every voter, with the strategy paxos."
-                : "Register it on every voter, in akka.consensus.state-machines or a StateMachineSetup."),
+            + "Register it on every voter, in akka.consensus.state-machines or a StateMachineSetup.",
     };
 
     private static Exception Failure(NotAcquired failure, string name) => failure switch

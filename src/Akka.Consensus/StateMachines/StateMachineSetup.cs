@@ -1,8 +1,11 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Maps;
+using Google.Protobuf;
 
 namespace Akka.Consensus;
 
@@ -16,10 +19,13 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
 {
     private const string Section = "akka.consensus.state-machines";
     private const string Maps = "akka.consensus.maps";
-    private const string MapType = "Akka.Consensus.Replication.Paxos.MapStateMachine, Akka.Consensus.Replication";
+
+    /// <summary>The code of the maps. It is in this assembly, so that every voter has it, whichever packages it references.</summary>
+    internal static MapCatalog MapCode { get; } = new(Register(MapCatalog.Prefix, () => new MapStateMachine(), _ => null),
+        Register(MapCatalog.Prefix, () => new MapStateMachine(isSuccessor: true), _ => null), ChangesEmptyMap);
 
     /// <summary>The name of the state machine that keeps a map of the package Akka.Consensus.Replication.</summary>
-    internal static string NameOfMap(string map) => $"{Maps}/{map}";
+    internal static string NameOfMap(string map) => MapCatalog.Prefix + map;
 
     /// <summary>The state machines that this voter can run: those in HOCON and those of the setup. The setup takes precedence.</summary>
     /// <exception cref="ConsensusConfigurationException">One of them cannot be created.</exception>
@@ -34,10 +40,12 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         var found = new SortedDictionary<string, Func<IReplicatedStateMachine>>(StringComparer.Ordinal);
         foreach (var (name, type) in config.GetConfig(Section).AsEnumerable())
             found[name] = FactoryOf(name, type.GetString());
+
+        // The leader installs a declared map in any format. Only the creation by a write needs format 7.
         foreach (var (map, _) in config.GetConfig(Maps).AsEnumerable())
         {
             if (config.GetString($"{Maps}.{map}.strategy", "") == "paxos")
-                found[NameOfMap(map)] = FactoryOf(NameOfMap(map), MapType);
+                found[NameOfMap(map)] = () => new MapStateMachine();
         }
 
         foreach (var (name, factory) in setup?.Factories ?? Enumerable.Empty<KeyValuePair<string, Func<IReplicatedStateMachine>>>())
@@ -49,11 +57,22 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
 
     private static Func<IReplicatedStateMachine> FactoryOf(string name, string type)
     {
-        var found = Type.GetType(type) ?? throw new ConsensusConfigurationException(type == MapType
-            ? $"{Maps} requires the package Akka.Consensus.Replication. Add a reference to it."
-            : $"{Section}.{name} names the type '{type}', which was not found. "
-              + "Use an assembly-qualified name, such as \"Shop.Counter, Shop\".");
+        var found = Type.GetType(type) ?? throw new ConsensusConfigurationException(
+            $"{Section}.{name} names the type '{type}', which was not found. "
+            + "Use an assembly-qualified name, such as \"Shop.Counter, Shop\".");
         return () => (IReplicatedStateMachine)Activator.CreateInstance(found)!;
+    }
+
+    private static bool ChangesEmptyMap(Value command)
+    {
+        try
+        {
+            return MapStateMachine.ApplyToEmpty(command.Bytes).Version > 0;
+        }
+        catch (Exception invalid) when (invalid is ArgumentException or InvalidOperationException or InvalidProtocolBufferException)
+        {
+            return false;
+        }
     }
 
     private static string? FindLocaleProblem(string name, string locale) => locale.Length > 0 && RecordedLocale.Of(locale).Lack is { } lack

@@ -11,7 +11,7 @@ public sealed class MapCommandsSpec
     [Fact(DisplayName = "The map commands should write, read, list, remove and watch keys, and exit with 1 if a condition fails")]
     public async Task The_commands_should_use_a_map()
     {
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => "akka.consensus.maps.settings.strategy = paxos", nodes: 1);
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => "", nodes: 1);
         async Task<Ended> RunAsync(int exitCode, string verb, params string[] arguments)
         {
             var ended = await cluster.RunAsync(["map", verb, "settings", .. arguments]);
@@ -43,8 +43,8 @@ public sealed class MapCommandsSpec
         Tool.Signal(watch.Id, "TERM");
         Assert.Equal(0, (await Tool.EndAsync(watch)).ExitCode);
 
-        var unknown = await Tool.RunAsync(["map", "get", "stock", "a"], contacts: cluster.Contacts, timeout: "10s");
-        Assert.Equal(1, unknown.ExitCode);
-        Assert.Contains("'stock'", unknown.Error, StringComparison.Ordinal);
+        var invalid = await Tool.RunAsync(["map", "get", "a/b", "a"], contacts: cluster.Contacts, timeout: "10s");
+        Assert.Equal(64, invalid.ExitCode);
+        Assert.Contains("'a/b'", invalid.Error, StringComparison.Ordinal);
     }
 }

@@ -32,21 +32,32 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_map_that_is_no_longer_configured_should_fail_health_until_it_is_retired()
+    public async Task A_state_machine_that_is_no_longer_registered_should_fail_health_until_it_is_retired()
     {
-        await (await StartAsync(Map)).ApplyAsync(Map, default, Patience);
+        await (await StartAsync("prices")).ApplyAsync("prices", default, Patience);
         await StopAsync();
         await StartAsync();
         await UntilSeenAsync(m => m.Problem is not null);
 
         var ended = await Task.WhenAll(RunAsync("state-machines"), RunAsync("cluster show"), RunAsync("state-machines retire prices"));
 
-        AssertSays(ended[0], 0, $"(?s){Map} +node-1 +missing .*Problem on node-1: .*state-machines retire {Map}");
-        AssertSays(ended[1], 0, $"State machines with problems: {Map}");
-        AssertSays(await RunAsync("health", timeout: "12s"), 1, $"serves locks.*state-machines retire {Map}");
+        AssertSays(ended[0], 0, "(?s)prices +node-1 +missing .*Problem on node-1: .*state-machines retire prices");
+        AssertSays(ended[1], 0, "State machines with problems: prices");
+        AssertSays(await RunAsync("health", timeout: "12s"), 1, "serves locks.*state-machines retire prices");
         AssertSays(ended[2], 64, "Use --force");
-        AssertSays(await RunAsync("state-machines retire prices --force"), 0, $"'{Map}' is retired");
+        AssertSays(await RunAsync("state-machines retire prices --force"), 0, "'prices' is retired");
         AssertSays(await RunAsync("health"), 0, "node-1 votes");
+    }
+
+    [Fact]
+    public async Task A_map_that_nothing_declares_should_be_written_listed_and_retired()
+    {
+        await StartAsync();
+
+        AssertSays(await RunAsync("map put prices tea 3"), 0, "^1");
+        await UntilSeenAsync(m => m is { Name: Map, Condition: StateMachineCondition.Running });
+        AssertSays(await RunAsync("state-machines retire prices --force"), 0, $"'{Map}' is retired. The map is empty");
+        AssertSays(await RunAsync("map get prices tea"), 1, "tea is absent");
     }
 
     [Fact]
@@ -137,7 +148,8 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
         var machines = new StateMachineSetup(
             names.ToDictionary(name => name, _ => (Func<IReplicatedStateMachine>)(() => new Troubled(_ended.Task))));
         _voter = ActorSystem.Create("consensus", ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), machines));
-        await UntilSeenAsync(m => m.VersionInEffect > 0);
+        if (names.Length > 0)
+            await UntilSeenAsync(m => m.VersionInEffect > 0);
         return ReplicatedStateMachines.Get(_voter);
     }
 

@@ -113,7 +113,7 @@ public sealed class WithoutAkkaSpec : IDisposable
     [Fact]
     public async Task A_flag_and_the_probes_should_work_without_a_database_and_before_the_routes_of_the_application()
     {
-        await using var app = Build("Testing", "Development=true Maps=flags,jobs", connectionString: null, UsualJobs.Flags.AddTo);
+        await using var app = Build("Testing", "Development=true Maps=jobs", connectionString: null, UsualJobs.Flags.AddTo);
         app.Run(Results.Unauthorized().ExecuteAsync);
         await app.StartAsync();
         var flags = app.Services.GetRequiredService<UsualJobs.Flags>();

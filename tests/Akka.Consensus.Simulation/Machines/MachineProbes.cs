@@ -3,7 +3,7 @@ using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Simulation.Kit;
 using Refusal = Akka.Consensus.Core.StateMachines.Refusal;
 

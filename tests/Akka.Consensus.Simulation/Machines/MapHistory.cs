@@ -2,7 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Google.Protobuf;
 
 namespace Akka.Consensus.Simulation.Machines;

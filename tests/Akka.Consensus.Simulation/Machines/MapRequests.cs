@@ -1,10 +1,9 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Replication.Paxos;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Google.Protobuf;
-using QueryKind = Akka.Consensus.Replication.Wire.MapQuery.Types.Kind;
-using WriteKind = Akka.Consensus.Replication.Wire.MapWrite.Types.Kind;
+using QueryKind = Akka.Consensus.Maps.MapQuery.Types.Kind;
+using WriteKind = Akka.Consensus.Maps.MapWrite.Types.Kind;
 
 namespace Akka.Consensus.Simulation.Machines;
 

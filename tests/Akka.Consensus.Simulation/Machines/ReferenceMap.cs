@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Google.Protobuf;
-using Failure = Akka.Consensus.Replication.Wire.MapResult.Types.Failure;
-using QueryKind = Akka.Consensus.Replication.Wire.MapQuery.Types.Kind;
-using WriteKind = Akka.Consensus.Replication.Wire.MapWrite.Types.Kind;
+using Failure = Akka.Consensus.Maps.MapResult.Types.Failure;
+using QueryKind = Akka.Consensus.Maps.MapQuery.Types.Kind;
+using WriteKind = Akka.Consensus.Maps.MapWrite.Types.Kind;
 
 namespace Akka.Consensus.Simulation.Machines;
 

@@ -4,6 +4,7 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication.Serialization;
 using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Serialization;

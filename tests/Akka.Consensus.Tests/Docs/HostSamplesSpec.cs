@@ -44,7 +44,7 @@ public sealed class HostSamplesSpec : TestBed
 
     [Fact(DisplayName = "The manual's scheduled job should not repeat its report after a deployment")]
     public void The_scheduled_job_should_not_repeat() => ConsensusSimulation.Run(
-        new SimulationOptions { Hocon = "akka.consensus.maps.jobs.strategy = paxos" }, async sim =>
+        async sim =>
         {
             var (reports, grants) = (new Reports(), 0);
             foreach (var process in new[] { sim.Process("old"), sim.Process("new") })

@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Serialization;
@@ -17,7 +18,6 @@ public sealed class BadInputSpec(AllMaps shared)
 {
     [Theory(DisplayName = "An invalid configuration should be rejected with an error that names the setting")]
     [InlineData("accounts { strategy = raft }", "strategy must be one of paxos, master-slave")]
-    [InlineData("accounts { }", "strategy must be one of")]
     [InlineData("accounts { strategy = paxos, copies = 3 }", "copies is not a setting")]
     [InlineData("accounts { strategy = backups, backup-interval = soon }", "backup-interval must be a time")]
     [InlineData("accounts { strategy = backups, backup-interval = 0s }", "backup-interval must be a time")]
@@ -50,11 +50,24 @@ public sealed class BadInputSpec(AllMaps shared)
             map.TransactAsync([], [new("a", new byte[16 * 1024]), new("b", new byte[16 * 1024])]));
         await Assert.ThrowsAsync<ArgumentException>("reads", () => map.TransactAsync([new("a", -1)], []));
         await Assert.ThrowsAsync<NotSupportedException>(() => map.PromoteAsync("node-2"));
-        Assert.Contains("master-slave", Assert.Throws<ArgumentException>(() => shared[0, "stock"]).Message, StringComparison.Ordinal);
+        Assert.Contains("ASCII letters", Assert.Throws<ArgumentException>(() => shared[0, "a/b"]).Message, StringComparison.Ordinal);
 
         var longest = string.Concat(Enumerable.Repeat('\u20ac', 512));
         await map.PutAsync(longest, new byte[16 * 1024], timeout: Patience);
         Assert.Equal(16 * 1024, (await shared[1, "paxos"].GetAsync(longest, timeout: Patience)).Value.Length);
+    }
+
+    [Fact]
+    public async Task A_client_should_not_get_a_Paxos_map_in_place_of_one_with_another_strategy()
+    {
+        var maps = ReplicatedMaps.Get(shared.Outsider());
+        var map = maps.Get("master-slave");
+        await maps.Get("undeclared").PutAsync("ada", default, Patience);
+
+        var read = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => map.GetAsync("ada", timeout: Patience));
+        var write = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => map.PutAsync("ada", default, Patience));
+
+        Assert.All([read, write], refused => Assert.Contains("another strategy", refused.Message, StringComparison.Ordinal));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication.Primary;
 using Akka.Consensus.Replication.Wire;
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Masters;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions;

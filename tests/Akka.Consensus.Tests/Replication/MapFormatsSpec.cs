@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Configuration;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Masters;
 using Akka.Consensus.Replication.State;
@@ -82,8 +82,7 @@ public sealed class MapFormatsSpec : IDisposable
         new MergedValue(new MergedEntry { Key = "a", Values = { new ConcurrentValue { Version = 9, IsRemoved = true } } }),
     ];
 
-    private readonly ActorSystem _system = ActorSystem.Create("formats", ConfigurationFactory.FromResource<ReplicatedMaps>(
-        "Akka.Consensus.Replication.reference.conf"));
+    private readonly ActorSystem _system = ActorSystem.Create("formats", OtherStrategies.DefaultConfig());
 
     public void Dispose() => _system.Dispose();
 

@@ -1,7 +1,6 @@
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Replication.Paxos;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Google.Protobuf;
 
 namespace Akka.Consensus.Tests.Replication;

@@ -1,9 +1,9 @@
 using System.Globalization;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using CsCheck;
 using Xunit;
-using Failure = Akka.Consensus.Replication.Wire.MapResult.Types.Failure;
-using Kind = Akka.Consensus.Replication.Wire.MapWrite.Types.Kind;
+using Failure = Akka.Consensus.Maps.MapResult.Types.Failure;
+using Kind = Akka.Consensus.Maps.MapWrite.Types.Kind;
 
 namespace Akka.Consensus.Tests.Replication;
 

@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
-using Akka.Consensus.Replication.Paxos;
-using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Maps;
 using Google.Protobuf;
 using Xunit;
 using static Akka.Consensus.Tests.Replication.MapMachine;
-using Failure = Akka.Consensus.Replication.Wire.MapResult.Types.Failure;
-using Kind = Akka.Consensus.Replication.Wire.MapWrite.Types.Kind;
+using Failure = Akka.Consensus.Maps.MapResult.Types.Failure;
+using Kind = Akka.Consensus.Maps.MapWrite.Types.Kind;
 
 namespace Akka.Consensus.Tests.Replication;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Copies;
-using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Transactions;
 using Xunit;
 

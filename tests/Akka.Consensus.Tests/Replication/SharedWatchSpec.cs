@@ -25,7 +25,9 @@ public sealed class SharedWatchSpec
             CountAsync(process.Locks.GetElection($"e{i}").ObserveAsync()),
         ])));
         await sim.UntilAsync("all have started", () => reports == 2 * Count);
-        await sim.AdvanceAsync(Soon);
+
+        // After its first report, each observer still reads the events up to the shared query's position.
+        await sim.AdvanceAsync(4 * Soon);
         var (traffic, end) = (Traffic.Of(sim), sim.Time.GetUtcNow().AddSeconds(9));
 
         while (sim.Time.GetUtcNow() < end)

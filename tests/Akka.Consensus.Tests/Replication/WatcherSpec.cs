@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Consensus.Feeds;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Maps;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Paxos;
-using Akka.Consensus.Replication.Wire;
 using Xunit;
 using static Akka.Consensus.Tests.Replication.MapMachine;
 

@@ -43,7 +43,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
         "Akka.Consensus.dll",
         new Layers("Akka.Consensus",
             ["Security"],
-            ["Names", "Threads", "Files", "Telemetry", "Fencing", "Events", "Registers", "Internals"],
+            ["Names", "Threads", "Files", "Telemetry", "Fencing", "Events", "Registers", "Internals", "Maps"],
             ["Tls", "Objects"],
             ["Remoting"],
             ["Serialization"],
@@ -61,13 +61,12 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Inspection"]));
 
     [Fact]
-    public void A_folder_of_the_maps_should_refer_only_to_those_below_it() => Check(
-        "Akka.Consensus.Replication.dll",
+    public void A_folder_of_the_strategies_should_refer_only_to_those_below_it() => Check(
+        "Akka.Consensus.Replication.Strategies.dll",
         new Layers("Akka.Consensus.Replication",
             ["Wire"],
             ["State"],
             ["Copies"],
-            ["Paxos"],
             ["Commit"],
             ["Primary"],
             ["Masters"],
@@ -95,7 +94,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
     [Fact]
     public void Only_two_folders_should_use_the_internal_types_of_Akka()
     {
-        string[] packages = ["", ".Hosting", ".Replication", ".DistributedLock"];
+        string[] packages = ["", ".Hosting", ".Replication", ".Replication.Strategies", ".DistributedLock"];
 
         var users = packages.SelectMany(package => arrows.Of(PathOf($"Akka.Consensus{package}.dll"), IsInternalToAkka))
             .Where(arrow => arrow.From.Namespace is not (Internals or Workarounds)).Select(arrow => arrow.From.Name);

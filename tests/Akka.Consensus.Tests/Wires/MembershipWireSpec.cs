@@ -8,6 +8,7 @@ using Akka.Consensus.Core.Migrations;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Xunit;
@@ -123,6 +124,12 @@ public sealed class MembershipWireSpec
             new Reconfigure(Membership with { Level = 7, HasSeats = true }, IsStopSign: false),
             new SessionRequest(new SessionId(1), 2, 0, new ForceRelease("x", new FencingToken(3), "ops") { Target = ForceTarget.Delay }),
         ], Index),
+        new Appended(Ballot, Index,
+        [
+            new SessionRequest(new SessionId(1), 3, 0, new OpenMap("akka.consensus.maps/m", MayCreate: true)),
+            new SessionRequest(new SessionId(1), 4, 0, new RefuseCommand(Refusal.OtherStrategy)),
+        ], Index),
+        new StateMachineQueryAnswer(8, new NoSuchStateMachine(Refusal.TooManyMaps)),
     ];
 
     [Fact]

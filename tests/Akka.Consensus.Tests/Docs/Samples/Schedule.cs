@@ -12,9 +12,7 @@ internal static partial class Samples
     {
         // sample begin
         services.AddSingleton(TimeProvider.System).AddReplicatedLocks().AddReplicatedMaps();
-        services.AddAkka("shop", akka => akka
-            .AddHocon("akka.consensus.maps.jobs.strategy = paxos", HoconAddMode.Prepend)
-            .WithConsensusForDevelopment());
+        services.AddAkka("shop", akka => akka.WithConsensusForDevelopment());
         services.AddLockedWorker<NightlyReport>("nightly-report");
         // sample end
     }
