@@ -24,9 +24,8 @@ public static class ConsensusServiceExtensions
     /// and serves the probes <c>/consensus/live</c> and <c>/consensus/ready</c>. Call it before you add a hosted service that holds locks.
     /// </summary>
     /// <remarks>
-    /// The host fails to start if the section is invalid, if <c>Host</c> is missing outside the environment Development, or if the replica
-    /// would listen beyond loopback without TLS and both secrets. Outside Development and Testing, SQLite needs an absolute path and a
-    /// loopback <c>Host</c>.
+    /// The replicas admit only processes that write to the same database, over mutual TLS. The host fails to start if the section is
+    /// invalid. Outside Development and Testing, SQLite needs an absolute path and a loopback <c>Host</c>.
     /// </remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="database">The kind of database.</param>

@@ -33,7 +33,7 @@ internal sealed class ReplicaOptions
     public string? SystemName { get; set; }
 
     /// <param name="akka">The ActorSystem's builder.</param>
-    /// <param name="isDevelopment">Whether the host's environment is Development or Testing.</param>
+    /// <param name="isDevelopment">False in a deployment.</param>
     /// <param name="key">Returns the path of an option, for messages.</param>
     public void Listen(AkkaConfigurationBuilder akka, bool isDevelopment, Func<string, string> key)
     {

@@ -87,8 +87,16 @@ internal sealed partial class ReplicaSetup(AkkaConfigurationBuilder akka, IServi
         _host.Seat.Log = new SeatLog(line => Warn(log, Security.Printable.Text(new SettingNames(section.Path).In(line))));
         _host.AddDefaults(DevelopmentDefaults.For(_environment, _host.Seat.IsBuild));
         AddTables(database);
-        _replica.Listen(akka, _environment.IsDevelopment(), Key);
         _host.Sections.Add(section.Path);
+        if (_options.ClientOnly == true && _tables is not null)
+        {
+            akka.WithConsensus(_options);
+            return;
+        }
+
+        // A build without a database goes the way of a replica, whose seat it omits.
+        _options.ClientOnly = null;
+        _replica.Listen(akka, isDevelopment: _host.Seat.IsBuild || DevelopmentEnvironments.Include(_environment.EnvironmentName), Key);
         akka.WithClustering().WithConsensus(_options).WithConsensusClustering();
     }
 
@@ -98,8 +106,8 @@ internal sealed partial class ReplicaSetup(AkkaConfigurationBuilder akka, IServi
         {
             var tables = database(provider);
 
-            // The host checks this too, but only after it has asked for the TLS and the secrets that SQLite cannot use.
-            if (tables.Database == ConsensusDatabase.Sqlite && !_host.Seat.IsBuild)
+            // The host checks this too, but would not know that Host is only a default. A client of another file finds no group.
+            if (tables.Database == ConsensusDatabase.Sqlite && !_host.Seat.IsBuild && _options.ClientOnly != true)
             {
                 SharedSqliteFile.RequireAbsolutePath(tables.ConnectionString, _environment.EnvironmentName);
                 SharedSqliteFile.RequireLoopback(_replica.Host?.Trim() ?? "", Key(nameof(_replica.Host)), _environment.EnvironmentName);

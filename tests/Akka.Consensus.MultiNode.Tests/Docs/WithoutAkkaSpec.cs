@@ -28,7 +28,6 @@ public sealed class WithoutAkkaSpec : IDisposable
     private string Database => new SqliteConnectionStringBuilder { DataSource = Path.Combine(_folder.FullName, "shop.db") }.ToString();
 
     [Theory]
-    [InlineData("", "Consensus:Host is not set")]
     [InlineData("Host=0.0.0.0", "Consensus:Host is '0.0.0.0'")]
     [InlineData("Host=shop:4053", "Set the port in Consensus:Port")]
     [InlineData("Host=127.0.0.1 Port=70000", "Consensus:Port is 70000")]
@@ -36,7 +35,7 @@ public sealed class WithoutAkkaSpec : IDisposable
     [InlineData("Host=127.0.0.1 InDatabase=false", "Remove Consensus:InDatabase")]
     [InlineData("Host=127.0.0.1 TablePrefix=a;b", "Consensus:TablePrefix must have")]
     [InlineData("Host=127.0.0.1 TablePrefix=1_", "Consensus:TablePrefix must have")]
-    [InlineData("Host=shop.invalid", "without mutual TLS")]
+    [InlineData("ClientOnly=true Name=a", "Consensus:ClientOnly excludes Consensus:Name")]
     [InlineData("Development=true", "Remove Consensus:Development")]
     public async Task An_unsafe_or_invalid_section_should_be_refused_at_the_start(string settings, string words)
     {

@@ -6,7 +6,21 @@ namespace Akka.Consensus.Actors.Setups;
 /// <summary>A process without a node.</summary>
 internal sealed class ClientSetup(Config config) : NodeSetup(config)
 {
-    public override Config Identify(ActorSystemSetup setup) => Config.Empty;
+    /// <summary>Refuses a connection string that cannot work. A client outlasts a database that is only away.</summary>
+    public override Config Identify(ActorSystemSetup setup)
+    {
+        if (!Config.GetSwitch("akka.consensus.client-only"))
+            return Config.Empty;
+        using var database = new Seats.SeatDatabase(Config, setup, Settings.Journal, Settings.Group);
+        try
+        {
+            return database.Journal.Use(_ => Config.Empty);
+        }
+        catch (IOException)
+        {
+            return Config.Empty;
+        }
+    }
 
     public override void Check()
     {
