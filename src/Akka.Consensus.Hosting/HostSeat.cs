@@ -22,7 +22,9 @@ internal sealed class HostSeat
     // The application may be running while it is built.
     private const string FreePort = "akka.remote.dot-netty.tcp { port = 0, public-port = 0 }";
 
+    // Without a seat it has no key either, so it must not listen beyond its host.
     private const string NoSeat = $$"""
+        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, public-hostname = 127.0.0.1 }
         akka.consensus { in-database = off, journal { journal-plugin-id = "", snapshot-plugin-id = "" } }
         {{FreePort}}
         """;

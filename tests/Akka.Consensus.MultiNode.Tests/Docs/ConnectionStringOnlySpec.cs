@@ -16,8 +16,8 @@ namespace Akka.Consensus.MultiNode.Tests.Docs;
 [Trait("Tier", "gate")]
 public sealed class ConnectionStringOnlySpec(ITestOutputHelper output) : IAsyncLifetime
 {
-    // This is no loopback address to the library, so the replica listens on all addresses, with keys.
-    private const string WithKeys = $"{Replicas.Section}:Host=localhost.";
+    // The library does not take this name for loopback, so the replica listens on all addresses, with keys.
+    private const string WithKeys = $"{Replicas.Section}:Host=replica.localhost";
 
     private readonly Replicas _replicas = new(output);
 
