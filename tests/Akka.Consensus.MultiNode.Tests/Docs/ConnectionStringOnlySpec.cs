@@ -68,8 +68,8 @@ public sealed class ConnectionStringOnlySpec(ITestOutputHelper output) : IAsyncL
         await MapOf(client).PutAsync("new-checkout", true);
 
         Assert.Null(await LocksOf(replica).Get("orders/42").TryAcquireAsync(TimeSpan.Zero));
-        Assert.True((await MapOf(replica).GetAsync("new-checkout"))?.Value);
-        Assert.Single((await LocksOf(client).GetStatusAsync(Patience)).Voters);
+        Assert.True((await MapOf(replica).GetAsync("new-checkout")).Value);
+        Assert.Single((await client.Services.GetRequiredService<IConsensusMembers>().ListAsync()).Members);
         Assert.False(AddressOf(client).HasGlobalScope);
         var checks = client.Services.GetRequiredService<HealthCheckService>();
         await UntilAsync(async () => (await checks.CheckHealthAsync()).Status == HealthStatus.Healthy);
