@@ -77,6 +77,7 @@ internal sealed class DatabaseOptions
                 akka.persistence.{{plugin.Item1}} {
                   plugin = akka.persistence.{{plugin.Item1}}.sql
                   sql { class = "{{plugin.Item2}}", provider-name = "{{provider}}", connection-string = {{complete}} }
+                  sql.{{PluginConnector.OwnerKey}} = the CLI
                 }
 
                 """));

@@ -122,6 +122,11 @@ internal sealed class ClientDatabase : Setup, IDisposable
         {
             _database.RunnerFor(rows, new Lock()).Require(search.Step);
         }
+        catch (IOException failure) when (DatabaseErrors.FindDenial(failure.GetBaseException()) is { } denial)
+        {
+            // The remedy of a replica would be to move the seats.
+            throw new IOException($"Only a login that may write the group's tables is admitted. {denial}", failure);
+        }
         catch (IOException failure)
         {
             throw new IOException($"The table of seats cannot be read. {failure.Message}", failure);
