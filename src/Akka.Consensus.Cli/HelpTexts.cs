@@ -60,8 +60,11 @@ internal static class HelpTexts
 
         Commands that inspect the cluster wait 5 s for a response. AKKA_CONSENSUS_TIMEOUT sets another time, such as 30s.
 
-        For a cluster with TLS, give --certificate, --key and --authority, or set AKKA_CONSENSUS_CERTIFICATE, AKKA_CONSENSUS_KEY and
-        AKKA_CONSENSUS_AUTHORITY. Set AKKA_CONSENSUS_CERTIFICATE_PASSWORD if the file has a password.
+        For a group in a database, put its connection string into AKKA_CONSENSUS_DATABASE, or name a file in --database-file. Set
+        AKKA_CONSENSUS_DATABASE_KIND for mysql or sqlserver, and AKKA_CONSENSUS_TABLE_PREFIX if the tables have a prefix.
+
+        For a cluster with certificates, give --certificate, --key and --authority, or set AKKA_CONSENSUS_CERTIFICATE, AKKA_CONSENSUS_KEY
+        and AKKA_CONSENSUS_AUTHORITY. Set AKKA_CONSENSUS_CERTIFICATE_PASSWORD if the file has a password.
         With --check-name, or AKKA_CONSENSUS_CHECK_NAME=on, a node's certificate must match the name by which it is reached.
         """;
 

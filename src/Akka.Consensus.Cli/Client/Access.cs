@@ -80,7 +80,10 @@ internal sealed class AccessOptions
         var (tls, nameOf) = TlsOptions.Choose(_tls.Given(parsed), configured: Config.Empty, Environment.GetEnvironmentVariable);
         TlsSettings.RequireUsable(tls, nameOf);
         var (group, named) = (parsed.GetValue(_group) is { Length: > 0 } given ? given : null, Named(parsed.GetValue(_contact)));
-        var database = _database.Open(parsed, group ?? LockClientSettings.UsualGroup, !tls.IsEmpty, findsVoters: named.Length == 0);
+
+        // With contacts and a certificate, a command works while the database is away.
+        var database = named.Length > 0 && !tls.IsEmpty ? null
+            : _database.Open(parsed, group ?? LockClientSettings.UsualGroup, !tls.IsEmpty, findsVoters: named.Length == 0);
         var found = database is null || (waitsForDatabase && named.Length == 0) ? [] : Find(database, waitsForDatabase);
         var isPlain = tls.IsEmpty && (database is null || found is [{ Protocol: PlainScheme }, ..]);
         var scheme = isPlain ? PlainScheme : TlsScheme;
