@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -14,6 +15,7 @@ namespace Akka.Consensus.MultiNode.Tests.Docs;
 
 /// <summary>Replicas, a second service and the CLI that share nothing but a connection string. <c>.ci/hosts</c> has real hosts.</summary>
 [Trait("Tier", "gate")]
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class ConnectionStringOnlySpec(ITestOutputHelper output) : IAsyncLifetime
 {
     // The library does not take this name for loopback, so the replica listens on all addresses, with keys.
