@@ -23,8 +23,9 @@ internal sealed class RefusingSerializer : Serializer
     /// <summary>The key, in the settings of the JSON serializer, that allows JSON in storage.</summary>
     internal const string AllowStored = "allow-stored";
 
+    // Null unless the running code has said where its bytes come from.
     [ThreadStatic]
-    private static bool _isForWire;
+    private static bool? _isForWire;
 
     private readonly NewtonSoftJsonSerializer? _stored;
 
@@ -57,10 +58,15 @@ internal sealed class RefusingSerializer : Serializer
         : throw new SerializationException("A JSON message was refused, because JSON can name any type.");
 
     /// <summary>Runs code that reads or writes bytes of the wire. JSON is refused there, even outside an actor.</summary>
-    internal static T ForWire<T>(Func<T> work)
+    internal static T ForWire<T>(Func<T> work) => For(isWire: true, work);
+
+    /// <summary>Runs code that reads bytes of this node's own journal. JSON is allowed there as in a store, even in an actor.</summary>
+    internal static T ForStore<T>(Func<T> work) => For(isWire: false, work);
+
+    private static T For<T>(bool isWire, Func<T> work)
     {
         var before = _isForWire;
-        _isForWire = true;
+        _isForWire = isWire;
         try
         {
             return work();
@@ -74,10 +80,8 @@ internal sealed class RefusingSerializer : Serializer
     // Stored events have the same serializer id as messages, so only the caller tells them apart. Akka.Remote reads and writes messages
     // inside its actors, and Akka.Delivery joins chunks inside its own. A store works in its actor, in a stream, or in a task.
     // An actor of another system does not count: Akka.TestKit leaves its own as the current one on threads of the pool.
-    private NewtonSoftJsonSerializer? ForCaller() => !_isForWire
-        && (LocalActors.Current is not { } actor || actor.System != system || MayBeStore(actor.Props.Type))
-        ? _stored
-        : null;
+    private NewtonSoftJsonSerializer? ForCaller() =>
+        _isForWire ?? (LocalActors.Current is { } actor && actor.System == system && !MayBeStore(actor.Props.Type)) ? null : _stored;
 
     private static bool MayBeStore(Type? actor) => actor is not null
         && (actor.IsAssignableTo(typeof(WriteJournalBase)) || actor.IsAssignableTo(typeof(SnapshotStore))

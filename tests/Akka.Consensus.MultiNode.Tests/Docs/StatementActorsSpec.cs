@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Replication;
@@ -80,6 +81,26 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
         const string Owners = "SELECT string_agg(DISTINCT left(persistence_id, 7), ' ') FROM journal";
         Assert.Equal(("akka-co", "account"), (server.Execute(ofGroup, Owners), server.Execute(ofActors, Owners)));
         await app.StopAsync();
+    }
+
+    [Fact]
+    public async Task Entities_should_keep_the_state_that_they_stored_as_Akkas_JSON()
+    {
+        var former = _replicas.Build((services, section) => AddSqlite(services.AddConsensusActors((akka, _) => akka
+            .AddHocon("akka.consensus.transactions.snapshot-interval = 5", HoconAddMode.Prepend)
+            .WithShardRegion<Account>("account", number => Props.Create(() => new Account(number)),
+                HashCodeMessageExtractor.Create(50, _ => null), new ShardOptions { StateStoreMode = StateStoreMode.DData })), section),
+            $"{Replicas.Section}:Hardened=false");
+        await former.StartAsync();
+        await DepositAsync(former, "ada", 7);
+        for (var i = 0; i < 8; i++)
+            await DepositAsync(former, "bob", 1);
+        await former.StopAsync();
+
+        var hardened = _replicas.Build(AddBank);
+        await hardened.StartAsync();
+
+        Assert.Equal((8, 9), (await DepositAsync(hardened, "ada", 1), await DepositAsync(hardened, "bob", 1)));
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class CommittedOperations(ActorSystem system, string journalPlugin
         switch (storedEvent)
         {
             case Changed changed:
-                return new CommittedOperation(Operations.Read(_system, changed.Operation));
+                return new CommittedOperation(Operations.ReadStored(_system, changed.Operation));
             case Prepared prepared:
                 _undecided[(persistenceId, prepared.Transaction.Id)] = prepared;
                 return null;
@@ -55,7 +55,7 @@ public sealed class CommittedOperations(ActorSystem system, string journalPlugin
                 vote ??= await FindVoteAsync(persistenceId, sequenceNr, decided.Id, cancellationToken).ConfigureAwait(false);
                 return vote.IsReadOnly
                     ? null
-                    : CommittedOperation.Of(Operations.Read(_system, vote.Operation), vote.Transaction, vote.Request);
+                    : CommittedOperation.Of(Operations.ReadStored(_system, vote.Operation), vote.Transaction, vote.Request);
             default:
                 return null;
         }

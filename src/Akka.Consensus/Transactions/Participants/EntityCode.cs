@@ -64,9 +64,11 @@ internal sealed class EntityCode<TState>(IEntityActor<TState> actor, Eventsource
     public Func<object> ReaderOf(Operation operation, object? read = null)
     {
         var last = read;
-        if (persistent.IsRecovering && operation.Members is not null)
-            UnknownMember ??= wiring.OperationChecks.FindUnknownMember(operation, last = wiring.Read(operation));
-        return () => last is not null && ObjectCopy.IsImmutable(last) ? last : last = wiring.Read(operation);
+        var isStored = persistent.IsRecovering;
+        if (isStored && operation.Members is not null)
+            UnknownMember ??= wiring.OperationChecks.FindUnknownMember(operation, last = wiring.ReadStored(operation));
+        return () => last is not null && ObjectCopy.IsImmutable(last) ? last
+            : last = isStored ? wiring.ReadStored(operation) : wiring.Read(operation);
     }
 
     public (Operation Written, string? Refusal) Write(object operation)

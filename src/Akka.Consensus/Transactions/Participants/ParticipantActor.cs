@@ -369,8 +369,12 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 
     private protected virtual void Do(FinishBranch finish)
     {
+        // The operation of a branch that was dropped before its vote was never stored.
+        var id = finish.Transaction.Id;
+        var isStored = Role.Find(id) is { State: BranchState.Finishing } branch && ReferenceEquals(branch.Operation, finish.Operation);
+        var operation = isStored ? ReadStored(finish.Operation) : Wiring.Read(finish.Operation);
+
         // After a rollback, the vote may be that of a later release. Its decision stays unfinished until that release returns.
-        var (id, operation) = (finish.Transaction.Id, Read(finish.Operation));
         var hasPrepared = FinishesByOperation && Role.Find(id) is { State: BranchState.Finishing, IsReadOnly: false };
         if (hasPrepared && Wiring.OperationChecks.FindUnknownMember(finish.Operation, operation) is { } problem)
             Reports.ReportState(OwnRecovery.Restrict(RecoveryResult.Doubtful(problem) with { EndsWithRollout = true }));
@@ -378,7 +382,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
             Finish(id, operation, finish.Decision);
     }
 
-    private protected object Read(Operation operation) => Wiring.Read(operation);
+    /// <inheritdoc cref="Operations.ReadStored"/>
+    private protected object ReadStored(Operation operation) => Wiring.ReadStored(operation);
 
     /// <returns>False if the message is for the application.</returns>
     private protected bool Handle(object message)

@@ -87,6 +87,9 @@ internal sealed class ParticipantWiring
     /// <summary>Deserializes an operation into the application's type.</summary>
     public object Read(Operation operation) => Operations.Read(_system, operation);
 
+    /// <inheritdoc cref="Operations.ReadStored"/>
+    public object ReadStored(Operation operation) => Operations.ReadStored(_system, operation);
+
     /// <summary>Serializes an operation for messages and the journal.</summary>
     public Operation Write(object operation) => Operations.Write(_system, operation);
 
@@ -110,9 +113,18 @@ internal sealed class ParticipantWiring
 internal static class Operations
 {
     /// <summary>Deserializes an operation into the application's type.</summary>
-    public static object Read(ExtendedActorSystem system, Operation operation)
+    public static object Read(ExtendedActorSystem system, Operation operation) => Read(system, operation, RefusingSerializer.ForWire);
+
+    /// <summary>
+    /// Deserializes an operation or a state from a participant's journal, which may have Akka's JSON from before it was hardened. A peer
+    /// cannot put JSON there: a participant stores an operation only with its vote for it, and so after <c>Read</c> has accepted it.
+    /// </summary>
+    public static object ReadStored(ExtendedActorSystem system, Operation operation) =>
+        Read(system, operation, RefusingSerializer.ForStore);
+
+    private static object Read(ExtendedActorSystem system, Operation operation, Func<Func<object>, object> within)
     {
-        var read = RefusingSerializer.ForWire(() =>
+        var read = within(() =>
             system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
 
         // JSON does not show that a member is computed, or has a default such as "EUR". The sender's hashes do.

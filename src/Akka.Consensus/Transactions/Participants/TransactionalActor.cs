@@ -274,7 +274,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         {
             _core.Written(id: null);
             if (_hasHook)
-                Reports.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(Read(change.Operation))));
+                Reports.RunHook(nameof(OnCommitted), () => OnCommitted(new CommittedOperation(ReadStored(change.Operation))));
             done();
         });
         return true;
@@ -419,7 +419,7 @@ public abstract class TransactionalActor<TState> : ParticipantActor, IEntityActo
         if (_hasHook && finish is { Decision: Decision.Commit, IsReadOnly: false, Transaction: var transaction })
         {
             Reports.RunHook(nameof(OnCommitted),
-                () => OnCommitted(CommittedOperation.Of(Read(finish.Operation), transaction, finish.Request)));
+                () => OnCommitted(CommittedOperation.Of(ReadStored(finish.Operation), transaction, finish.Request)));
         }
     }
 

@@ -263,7 +263,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
             if (branch.IsPreparing)
                 Do(new PrepareBranch(branch.Transaction, branch.Operation));
             else if (branch is { State: BranchState.Finishing, Decision: { } decision } && !untold.Contains(id))
-                Finish(id, Read(branch.Operation), decision);
+                Finish(id, ReadStored(branch.Operation), decision);
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Event
         if (message is not LoadSnapshotResult { Snapshot.Snapshot: ParticipantCheckpoint { IsVerified: false } } old)
             return message;
         var fold = code.Fold(initial);
-        var events = new SnapshotAudit(operation => fold.Add(actor.Apply, wiring.Read(operation)),
+        var events = new SnapshotAudit(operation => fold.Add(actor.Apply, wiring.ReadStored(operation)),
             former => fold.Add(actor.ApplyFormerEvent, former));
         _audit = (events, fold);
         return scan.Begin((1, old.Snapshot.Metadata.SequenceNr, long.MaxValue), events.Add, failure =>
@@ -57,7 +57,7 @@ internal sealed class SnapshotVerifier<TState>(IEntityActor<TState> actor, Event
     /// </summary>
     public StateFold<TState> Read(ParticipantCheckpoint kept, bool ignoresFormerEvents)
     {
-        var stored = (TState)wiring.Read(kept.State
+        var stored = (TState)wiring.ReadStored(kept.State
             ?? throw new EntityStateException($"The snapshot of {persistent.PersistenceId} has no state, so this actor did not write it."));
         UnknownMember = wiring.OperationChecks.FindUnknownMember(kept.State, stored!);
         var restored = new StateFold<TState>(stored, isProtected: false);
