@@ -52,8 +52,9 @@ internal sealed class RefusalRetries(SessionClient session, MachineAddress machi
     }
 
     private ConsensusUnavailableException MapAwaitsUpgrade() => new(
-        $"The map '{machine.Name[MapCatalog.Prefix.Length..]}' does not exist yet, and nothing was written. Its first write creates it "
-        + "when every member of the group has been running with version 3.0 or later. Start or upgrade the other members.");
+        $"The map '{machine.Name[MapCatalog.Prefix.Length..]}' is unavailable, and nothing was written. It does not exist yet, and the "
+        + "group cannot create a map before every member has version 3.0 or later. Finish the upgrade. A stopped replica counts as a "
+        + "member for 10 minutes, unless you remove it with `akka-consensus members remove`.");
 
     private async Task<bool> MayPassAsync(Refusal reason, CancellationToken cancellationToken)
     {

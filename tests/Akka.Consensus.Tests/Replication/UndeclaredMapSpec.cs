@@ -200,7 +200,7 @@ public sealed class UndeclaredMapSpec
 
         var outage = await Record.ExceptionAsync(() => process.Map("m").PutAsync("a", default));
         Assert.True(MapsOf(sim, sim.Voters.Leader!).Count == 0, $"{Broken} A map exists.");
-        Assert.Matches("'m' does not exist yet.*upgrade", Assert.IsType<ConsensusUnavailableException>(outage).Message);
+        Assert.Matches("'m'.*does not exist yet.*upgrade", Assert.IsType<ConsensusUnavailableException>(outage).Message);
 
         rollout.HasOlderVoters = false;
         await WriteOnceAsync(process, "m", "a");
