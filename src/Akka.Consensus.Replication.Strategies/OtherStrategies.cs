@@ -38,8 +38,9 @@ internal sealed class OtherStrategies : IOtherStrategies
 
         var (self, others) = (consensus.Settings.NodeId.Value, new CopyPlaces(system, consensus, StrategyCheck.Name));
         system.SystemActorOf(Props.Create(() => new StrategyCheck(self, others, maps)), StrategyCheck.Name);
-        Func<string, IReplicatedMap> find = name => maps.GetValueOrDefault(name)
-            ?? throw new ArgumentException($"akka.consensus.maps has no map '{name}'. A map without an entry there uses Paxos.");
+        Func<string, IReplicatedMap> find = name => maps.GetValueOrDefault(name) ?? throw new ArgumentException(
+            $"akka.consensus.maps has no map '{name}', and a map without an entry there uses Paxos. "
+            + (maps.IsEmpty ? "It has no entries." : $"Its entries are {string.Join(", ", maps.Keys)}."));
         if (HasCopies(consensus))
             system.SystemActorOf(Props.Create(() => new MapAdmin(find, consensus.Settings.Limits.OperatorSecret)), MapAdmin.Name);
         return own;

@@ -139,12 +139,14 @@ public sealed class MembersSpec
     [Fact]
     public async Task Without_the_operator_secret_a_client_should_only_see_the_members()
     {
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => "akka.consensus.operator-secret = sesame", nodes: 1);
+        await using var cluster = await RealCluster.StartNodesAsync(
+            (_, _) => "akka.consensus.operator-secret = open-sesame-12345", nodes: 1);
 
         Assert.Contains("\"voter\"", await cluster.DoAsync("members --json"), StringComparison.Ordinal);
         foreach (var command in new[] { "members add node-2", "leader transfer node-1", "node drain node-1", "backup file" })
             await cluster.RefuseAsync(command, "AKKA_CONSENSUS_OPERATOR_SECRET");
-        var permitted = await Tool.EndAsync(Tool.Start("env", ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", "AKKA_CONSENSUS_TIMEOUT=2m",
+        var permitted = await Tool.EndAsync(Tool.Start("env", [
+            "AKKA_CONSENSUS_OPERATOR_SECRET=open-sesame-12345", "AKKA_CONSENSUS_TIMEOUT=2m",
             Tool.Executable, "backup", "file", "--json"], cluster.Folder, cluster.Contacts));
         Assert.True(permitted.ExitCode == 0, $"{permitted}");
         Assert.Matches(

@@ -29,7 +29,7 @@ public sealed class MapsSpec : IAsyncLifetime
     private Partition Network { get; } = new() { SparesClients = true };
 
     public async Task InitializeAsync() => _cluster = await RealCluster.StartNodesAsync(
-        (_, port) => $"{Network.Before(port)}{Settings}\nakka.consensus.operator-secret = sesame");
+        (_, port) => $"{Network.Before(port)}{Settings}\nakka.consensus.operator-secret = open-sesame-12345");
 
     public async Task DisposeAsync()
     {
@@ -112,7 +112,8 @@ public sealed class MapsSpec : IAsyncLifetime
         process, Access.Read("today", (await new TypedMap<long>(map).GetAsync("today", level, Patience)).Value), ++_time, ++_time);
 
     private Task<Ended> OperateAsync(params string[] arguments) => Tool.EndAsync(Tool.Start("env",
-        ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", Tool.LongTimeout, Tool.Executable, "map", .. arguments], contacts: _cluster.Contacts));
+        ["AKKA_CONSENSUS_OPERATOR_SECRET=open-sesame-12345", Tool.LongTimeout, Tool.Executable, "map", .. arguments],
+        contacts: _cluster.Contacts));
 
     private async Task<ReplicatedMaps> JoinAsync(string readFrom)
     {
