@@ -83,7 +83,12 @@ public sealed class DatabaseTrustSpec : SeatBed
             return await new Visitor().Knock(AddressOf(replica)).Announced is null && !visitor.HasEntry(Connection);
         });
 
-        await UntilAsync(() => connection.EndedAt is not null);
+        // Without heartbeats, Akka would close it too.
+        await UntilAsync(() =>
+        {
+            connection.Tick();
+            return connection.EndedAt is not null;
+        });
         Assert.Equal("The peer closed the connection.", connection.Problem);
         Assert.Null(await visitor.Knock(AddressOf(replica)).Announced.WaitAsync(Patience));
     }
