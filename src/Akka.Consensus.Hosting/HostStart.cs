@@ -21,10 +21,10 @@ internal sealed class HostStart
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(5);
 
-    private readonly TaskCompletionSource _mayJoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    // How long the services that precede Akka's can delay the join.
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long the services that precede Akka's can delay the join.</summary>
-    public TimeSpan Limit { get; set; } = TimeSpan.FromSeconds(20);
+    private readonly TaskCompletionSource _mayJoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public void HostBegins() => _ = Task.Delay(Limit).ContinueWith(_ => ActorsBegin(), TaskScheduler.Default);
 

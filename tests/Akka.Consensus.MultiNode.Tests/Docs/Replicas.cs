@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace Akka.Consensus.MultiNode.Tests.Docs;
 
 /// <summary>Builds web applications that have a section <c>Shop:Locks</c>, and collects their logs. Stops them at the end.</summary>
-internal sealed class Replicas(ITestOutputHelper output) : IAsyncDisposable, ILoggerProvider
+internal sealed class Replicas(ITestOutputHelper output)
 {
     public const string Section = "Shop:Locks";
 
@@ -30,7 +30,7 @@ internal sealed class Replicas(ITestOutputHelper output) : IAsyncDisposable, ILo
         var builder = WebApplication.CreateSlimBuilder(
             new WebApplicationOptions { EnvironmentName = Environment, ContentRootPath = Folder.FullName });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Logging.ClearProviders().AddProvider(this);
+        builder.Logging.ClearProviders().Services.AddSingleton<ILoggerProvider>(_ => new Logger(category: "", Log));
         builder.Configuration.AddCommandLine([$"{Section}:Host=127.0.0.1", $"{Section}:DataDirectory={Folder}/node", .. settings]);
         add(builder.Services, builder.Configuration.GetSection(Section));
         _apps.Add(builder.Build());
@@ -45,7 +45,7 @@ internal sealed class Replicas(ITestOutputHelper output) : IAsyncDisposable, ILo
         bool HasWords((string Category, string Text) line) => line.Text.Contains(words, StringComparison.Ordinal);
     }
 
-    public async ValueTask DisposeAsync()
+    public async Task StopAsync()
     {
         await Task.WhenAll(_apps.Select(async app =>
         {
@@ -57,14 +57,14 @@ internal sealed class Replicas(ITestOutputHelper output) : IAsyncDisposable, ILo
         Folder.Delete(recursive: true);
     }
 
-    ILogger ILoggerProvider.CreateLogger(string categoryName) => new Logger(categoryName, Log);
-
-    void IDisposable.Dispose()
+    private sealed class Logger(string category, ConcurrentQueue<(string, string)> lines) : ILogger, ILoggerProvider
     {
-    }
+        public ILogger CreateLogger(string categoryName) => new Logger(categoryName, lines);
 
-    private sealed class Logger(string category, ConcurrentQueue<(string, string)> lines) : ILogger
-    {
+        public void Dispose()
+        {
+        }
+
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 

@@ -206,7 +206,7 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _replicas.DisposeAsync();
+    public Task DisposeAsync() => _replicas.StopAsync();
 
     private static string Maps => $"{Replicas.Section}:Maps=flags";
 

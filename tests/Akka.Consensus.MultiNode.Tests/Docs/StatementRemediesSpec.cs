@@ -139,7 +139,7 @@ public sealed partial class StatementRemediesSpec(PostgresServer server, ITestOu
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _replicas.DisposeAsync();
+    public Task DisposeAsync() => _replicas.StopAsync();
 
     private static string Plain(string message)
     {

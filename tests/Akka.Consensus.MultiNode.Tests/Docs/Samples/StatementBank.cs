@@ -1,7 +1,6 @@
 // Packages: Akka.Consensus.AspNetCore, Akka.Persistence.Sql
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
-using Akka.Consensus;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
