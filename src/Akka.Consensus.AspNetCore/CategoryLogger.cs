@@ -65,7 +65,10 @@ internal sealed class CategoryLogger : ActorBase, IRequiresMessageQueue<ILoggerM
         if (!logger.IsEnabled(level))
             return;
         var original = TextOf(happened);
-        var text = category.StartsWith(Own, StringComparison.Ordinal) ? _names.In(original) : original;
+
+        // The log of the configuration shows the keys as they are.
+        var mayNameSettings = category.StartsWith(Own, StringComparison.Ordinal) && category is not $"{Own}.Config";
+        var text = mayNameSettings ? _names.In(original) : original;
         List<KeyValuePair<string, object?>> state = [new("LogSource", happened.LogSource)];
         if (happened.ActivityContext is { } trace)
         {

@@ -22,7 +22,8 @@ internal static class ConfigLog
         {
             var settings = config.Leaves()
                 .Select(leaf => $"{leaf.Path} = {(Secrets.MayBeSecret(leaf.Path) ? SecretText.Hidden : leaf.Value)}");
-            system.ConsensusLog().Info("The configuration, without secrets: {0}", string.Join(", ", settings.Select(SecretText.Hide)));
+            system.ConsensusLog("config").Info("The configuration, without secrets: {0}",
+                string.Join(", ", settings.Select(SecretText.Hide)));
         }
         else if (system.Settings.LogConfigOnStart && Secrets.FindGiven(config) is { } key)
         {

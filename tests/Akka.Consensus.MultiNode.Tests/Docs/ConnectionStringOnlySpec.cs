@@ -25,7 +25,7 @@ public sealed class ConnectionStringOnlySpec(ITestOutputHelper output) : IAsyncL
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _replicas.DisposeAsync();
+    public Task DisposeAsync() => _replicas.StopAsync();
 
     [Theory]
     [InlineData(WithKeys)]
