@@ -104,6 +104,30 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
     }
 
     [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_hardened_entity_should_neither_read_nor_store_the_JSON_of_a_peer()
+    {
+        var hardened = _replicas.Build(AddBank);
+        await hardened.StartAsync();
+        await DepositAsync(hardened, "ada", 7);
+        var peer = _replicas.Build((services, section) => AddSqlite(services.AddConsensusActors((akka, _) => akka
+            .WithShardRegionProxy<Account>("account", roleName: null!, HashCodeMessageExtractor.Create(50, _ => null))), section),
+            $"{Replicas.Section}:Hardened=false");
+        await peer.StartAsync();
+        await UntilAsync(() => ClusterOf(peer).SelfMember.Status == MemberStatus.Up);
+
+        var deposit = peer.Services.GetRequiredService<IAtomicCommit>().Begin(new() { Id = "in-json" });
+        deposit.EnlistEntity(peer.Services.GetRequiredService<ActorRegistry>().Get<Account>(), "ada", new Deposit(100));
+
+        Assert.Contains("JSON", Assert.IsType<Aborted>(await deposit.ExecuteAsync(Patience)).Reason, StringComparison.Ordinal);
+        await using var database = new Microsoft.Data.Sqlite.SqliteConnection(_replicas.Sqlite);
+        await database.OpenAsync();
+        await using var search = database.CreateCommand();
+        search.CommandText = "SELECT count(*) FROM journal WHERE persistence_id LIKE 'account%' AND instr(message, CAST('$type' AS BLOB))";
+        Assert.Equal((0L, 8L), (await search.ExecuteScalarAsync(), await DepositAsync(hardened, "ada", 1)));
+    }
+
+    [Fact]
     public async Task Actors_without_the_statement_should_be_refused()
     {
         var app = _replicas.Build((services, _) => Samples.AddBank(services));
