@@ -100,9 +100,11 @@ public sealed partial class ConsensusSettingsSpec
             "auto-replace-after" => "10m",
             "transactions.prune-events-after" => "7d",
             "voters" or "max-voters" or "max-learners" or "seats.cleared-loss" => "7",
+            "client-only" => "on, in-database = on",
             _ => Another(Reference(key)),
         };
-        var (usual, changed) = (Everything(Create("")), Everything(Create($"{key} = {another}")));
+        var (usual, changed) = (Everything(Create(key == "client-only" ? "in-database = on" : "")),
+            Everything(Create($"{key} = {another}")));
 
         Assert.NotEqual(usual, changed);
     }

@@ -62,7 +62,9 @@ internal sealed class HeldQueries(GroupSettings settings)
     /// <summary>Takes an answer of the built-in state machine, or a refusal.</summary>
     public void Answer(Query query, ReplicaAnswer answer, Effects effects)
     {
-        var next = (answer as StateMachineQueryAnswer)?.Next;
+        Query? next = (query, answer) is (StateMachineQuery watch, StateMachineQueryAnswer { NextQuestion: { } question })
+            ? watch with { Question = question }
+            : null;
         if (query is EventQuery { After: { } after } asked && answer is EventQueryAnswer page && page.Since <= after)
         {
             // The earlier checks found no event between the client's position and this one, so forgetting that part leaves no gap.

@@ -134,6 +134,6 @@ internal sealed record StateMachineQuery(ClientId Client, long Id, string StateM
 /// <param name="Answer">The answer, of the same kinds as for a command.</param>
 internal sealed record StateMachineQueryAnswer(long Id, Answer Answer) : ReplicaAnswer, IQueryAnswer
 {
-    /// <summary>If a map that does not exist has no changes: the query that continues after this answer. It is never sent.</summary>
-    public Query? Next { get; init; }
+    /// <summary>If a map that does not exist has no changes: the question that continues after this answer. It is never sent.</summary>
+    public Value? NextQuestion { get; init; }
 }

@@ -189,7 +189,7 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         var former = _installed.GetValueOrDefault(open.Name);
         if (former is { IsRetired: false })
             return Refusal.Busy;
-        if (!open.MayCreate)
+        if (!open.MayCreate || !MapCatalog.IsMap(open.Name))
             return Refusal.NoMap;
         var others = _installed.Values.Where(m => m != former && MapCatalog.IsMap(m.Name)).ToLookup(m => m.IsRetired);
         if (others[false].Count() >= MapCatalog.MaxMaps)
@@ -216,7 +216,7 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
         var empty = new MachineRunner(maps.First with { Name = name }, report);
         empty.Start(terms, saved: null);
         var answer = empty.Query(terms, asked.Question);
-        return new StateMachineQueryAnswer(asked.Id, answer) { Next = empty.FindNext(asked, answer) };
+        return new StateMachineQueryAnswer(asked.Id, answer) { NextQuestion = empty.FindNext(asked, answer)?.Question };
     }
 
     private MachineLane NewLane(InstalledMachine machine, MachineCopy copy) => machine.Registered is { } known

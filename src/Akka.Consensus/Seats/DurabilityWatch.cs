@@ -26,9 +26,9 @@ internal sealed class DurabilityWatch(KeeperThread keeper, ILoggingAdapter log)
             {
                 keeper.Database.InspectAgain();
             }
-            catch (IOException)
+            catch (Exception failure) when (failure is IOException or ConsensusConfigurationException)
             {
-                // The keeper reports an outage.
+                // The keeper reports an outage, or a folder of SQLite that has disappeared.
             }
         }
     }

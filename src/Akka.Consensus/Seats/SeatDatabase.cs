@@ -122,7 +122,7 @@ internal sealed class SeatDatabase : IDisposable
             else
                 Journal.RequireTable();
         }
-        catch (JournalException missing)
+        catch (Exception missing) when (missing is JournalException or ConsensusConfigurationException)
         {
             throw new IOException($"Rows of the group are missing, and a restore may be in progress. If not: {missing.Message}", missing);
         }

@@ -22,6 +22,7 @@ using static Manual.Samples;
 namespace Akka.Consensus.MultiNode.Tests.Docs;
 
 /// <summary><c>AddConsensusActors</c>, data sources, and the time at which a replica joins the Akka cluster.</summary>
+[Trait("Tier", "gate")]
 public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper output)
     : IClassFixture<PostgresServer>, IAsyncLifetime
 {
@@ -47,7 +48,6 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
     public async Task Entities_should_keep_their_state_when_the_connection_string_becomes_a_keyed_data_source()
     {
         var database = server.ConnectionTo(server.CreateDatabase());
@@ -104,7 +104,6 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
     public async Task A_hardened_entity_should_neither_read_nor_store_the_JSON_of_a_peer()
     {
         var hardened = _replicas.Build(AddBank);
@@ -152,7 +151,6 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
     public async Task A_replica_that_uses_locks_before_its_start_should_stay_outside_the_cluster_until_then()
     {
         var (early, running) = (_replicas.Build(AddBank, Maps), _replicas.Build(AddBank, Maps));
@@ -198,7 +196,6 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
     public async Task A_service_that_precedes_the_statement_should_not_wait_for_the_cluster_forever()
     {
         var app = _replicas.Build((services, section) => AddSqlite(services.AddHostedService(provider => new Starter(() =>

@@ -13,6 +13,7 @@ using Xunit.Abstractions;
 namespace Akka.Consensus.MultiNode.Tests.Docs;
 
 /// <summary>A user of <c>AddConsensus</c> can follow each message to the letter, and can filter the log.</summary>
+[Trait("Tier", "gate")]
 public sealed partial class StatementRemediesSpec(PostgresServer server, ITestOutputHelper output)
     : IClassFixture<PostgresServer>, IAsyncLifetime
 {

@@ -118,7 +118,8 @@ public sealed class SqliteDatabaseSpec : PluginDatabaseSpec, IDisposable
 
     protected override string Connection => $"Data Source={Path.Combine(_folder, "application.db")};Pooling=false";
 
-    protected override string Unreachable => $"Data Source={Path.Combine(_folder, "absent", "application.db")}";
+    // A folder cannot be opened as a file. A missing folder would be a mistake, and no outage.
+    protected override string Unreachable => $"Data Source={_folder}";
 
     [Fact]
     public async Task Ten_starts_should_switch_one_file_to_WAL_together()

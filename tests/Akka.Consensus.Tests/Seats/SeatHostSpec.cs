@@ -186,6 +186,8 @@ public sealed class SeatHostSpec : TestBed
     [Fact]
     public async Task A_host_that_is_stopped_before_the_choice_should_not_wait_for_its_database()
     {
+        // A file that cannot be opened is an outage. A missing folder would end the start anyway.
+        Directory.CreateDirectory(Path.Combine(DatabaseFolder, "shop.db"));
         var host = Create(services: all => all.AddHostedService(provider =>
             new Step(provider.GetRequiredService<IHostApplicationLifetime>().StopApplication)));
 
