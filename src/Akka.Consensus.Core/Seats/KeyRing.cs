@@ -78,11 +78,14 @@ internal class KeyRing(string ownKey, long random, bool isClient, SeatSettings s
 
     public bool Trusts(string key) => key == ownKey || _peers.GetValueOrDefault(key) is { IsTrusted: true };
 
-    /// <summary>Judges the key of a peer. If the verdict is open, the next refresh is due sooner.</summary>
+    /// <summary>Judges the key of a peer. The next refresh may then be due sooner.</summary>
     /// <param name="key">Its fingerprint.</param>
     /// <param name="shownAt">When the peer showed it. A peer writes its entry before that.</param>
     public KeyVerdict Judge(string key, TimeSpan shownAt)
     {
+        // The peer trusts this process only after a renewal that follows its own first read. It shows its key after that read.
+        if (_peers.GetValueOrDefault(key) is { IsTrusted: true, IsAnswered: false } peer)
+            (peer.IsAnswered, _isWanted, _gap) = (true, true, ShortestGap);
         if (Trusts(key))
             return KeyVerdict.Trusted;
         if (_listedAt > shownAt && !_peers.ContainsKey(key))
@@ -107,15 +110,9 @@ internal class KeyRing(string ownKey, long random, bool isClient, SeatSettings s
             yield break;
         var entries = renew.Rows.Select(Entry.Parse).Where(each => each.Key != ownKey).ToList();
         if (Observe(entries, renew.SentAt))
-        {
-            // The newcomer trusts this process only after a renewal that follows its own first read.
-            (_isWanted, _gap) = (true, ShortestGap);
-        }
+            _gap = ShortestGap;
         else if (wasWanted)
-        {
             _gap = TimeSpan.FromTicks(Math.Min(2 * _gap.Ticks, LongestGap.Ticks));
-        }
-
         if (FindStale(entries) is [_, ..] stale)
             yield return new DeleteKeys(stale);
     }
@@ -156,7 +153,11 @@ internal class KeyRing(string ownKey, long random, bool isClient, SeatSettings s
                 continue;
             var isRecent = known is not null || IsNewEntryRecent;
             hasNewcomer |= isRecent && known is not { IsTrusted: true };
-            _peers[entry.Key] = new Peer(entry.Number, isRecent) { Remaining = entry.Lifetime };
+            _peers[entry.Key] = new Peer(entry.Number, isRecent)
+            {
+                Remaining = entry.Lifetime < settings.LongestKeyLifetime ? entry.Lifetime : settings.LongestKeyLifetime,
+                IsAnswered = known is { IsTrusted: true, IsAnswered: true },
+            };
         }
 
         // An expired entry is remembered until it is gone. Otherwise it would count as new.
@@ -179,6 +180,9 @@ internal class KeyRing(string ownKey, long random, bool isClient, SeatSettings s
     private sealed record Peer(long Number, bool IsRecent)
     {
         public TimeSpan Remaining { get; set; }
+
+        /// <summary>Whether this process has planned a renewal since the peer first showed its key.</summary>
+        public bool IsAnswered { get; set; }
 
         public bool HasExpired => Remaining <= TimeSpan.Zero;
 

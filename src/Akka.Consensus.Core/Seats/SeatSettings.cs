@@ -7,6 +7,8 @@ namespace Akka.Consensus.Core.Seats;
 /// <param name="ClockDrift">The largest relative difference between the rates of two clocks.</param>
 internal sealed record SeatSettings(TimeSpan TakeoverWait, double ClockDrift)
 {
+    private static readonly TimeSpan UsualKeyLifetime = TimeSpan.FromMinutes(3);
+
     /// <summary>The streams of a seat's journal that unfinished transactions may need, without the seat's prefix.</summary>
     public ImmutableArray<string> TransactionStreams { get; init; } = [];
 
@@ -31,7 +33,11 @@ internal sealed record SeatSettings(TimeSpan TakeoverWait, double ClockDrift)
     /// <summary>How long a key outlasts its last renewal. A process that loses the database gives up its seat before its key.</summary>
     public TimeSpan KeyLifetime => 2 * TakeoverWait;
 
-    public TimeSpan KeyRenewInterval => KeyLifetime / 6;
+    /// <summary>The longest lifetime that this process grants a key. Otherwise a peer could outlast its revoked login at will.</summary>
+    public TimeSpan LongestKeyLifetime => KeyLifetime > UsualKeyLifetime ? KeyLifetime : UsualKeyLifetime;
+
+    /// <summary>Often enough for a peer that grants only the usual lifetime.</summary>
+    public TimeSpan KeyRenewInterval => (KeyLifetime < UsualKeyLifetime ? KeyLifetime : UsualKeyLifetime) / 6;
 
     public CommitTimes Commits { get; init; } = new();
 

@@ -9,7 +9,7 @@ using Akka.Consensus.Seats.Database;
 namespace Akka.Consensus.Client;
 
 /// <summary>The group's database, for a process without a seat. It has the voters' addresses and keys. Thread-safe.</summary>
-/// <remarks>The process creates no table, and keeps no connection while a voter responds.</remarks>
+/// <remarks>The process creates no table, and while a voter responds, it keeps only the connection for its key.</remarks>
 internal sealed class ClientDatabase : Setup, IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -138,7 +138,8 @@ internal sealed class ClientDatabase : Setup, IDisposable
             : !search.HasTable ? $"The database has no group '{_settings.Group}'. Start the replicas that vote, or check the names of the "
                 + "database, the tables and the group."
             : listed.Count == 0 ? "No replica holds a seat in the database. Start the replicas that vote."
-            : $"The replicas at {string.Join(", ", listed)} do not respond in the database. They have crashed, or use another database.";
+            : $"The replicas at {string.Join(", ", listed)} do not respond in the database yet. If that lasts, they have crashed, or use "
+                + "another database.";
         return found;
     }
 }

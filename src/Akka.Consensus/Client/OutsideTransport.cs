@@ -70,7 +70,8 @@ internal sealed class OutsideTransport : IClientTransport
 
     /// <summary>Why no node responds, as sentences; null if one does, or if Akka.Remote logs the cause.</summary>
     public string? Problem => Nodes.IsAnyReachable || Connections is null ? null
-        : Database?.Problem ?? string.Join(' ', Nodes.All.Select(node => $"Tried {node}: {Connections.FindProblem(node)}"));
+        : Database?.Problem ?? string.Join(' ', Nodes.All.Select(node =>
+            $"Tried {node}: {Connections.FindProblem(node) ?? "No voter of this client's group responds there. See the log."}"));
 
     /// <summary>The <see cref="VoterFinder"/>.</summary>
     public IActorRef Finder { get; set; } = ActorRefs.Nobody;

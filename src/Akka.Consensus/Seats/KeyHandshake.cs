@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core.Seats;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats.Database;
@@ -24,6 +25,7 @@ internal sealed class KeyHandshake : TlsHandshake
     private readonly Lock _gate = new();
     private readonly KeyRing _ring;
     private readonly SeatDatabase _database;
+    private readonly SeatSettings _settings;
     private readonly List<(string Key, Socket Socket)> _admitted = [];
     private readonly SemaphoreSlim _wakeUp = new(0);
     private readonly TaskCompletionSource _ended = new();
@@ -34,7 +36,7 @@ internal sealed class KeyHandshake : TlsHandshake
     /// <summary>It uses the database only from <see cref="Start"/> or its first connection on.</summary>
     public KeyHandshake(SeatDatabase database, SeatSettings settings, bool isClient)
     {
-        _database = database;
+        (_database, _settings) = (database, settings);
         _ring = new KeyRing(_key.Fingerprint, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))), isClient, settings);
     }
 
@@ -48,7 +50,7 @@ internal sealed class KeyHandshake : TlsHandshake
         {
             if (_rows is not null || _isClosing)
                 return;
-            var rows = _rows = _database.OpenSnapshots();
+            var rows = _rows = _database.OpenKeys();
             rows.Thread.Post(() => Run(rows));
         }
     }
@@ -94,9 +96,14 @@ internal sealed class KeyHandshake : TlsHandshake
 
             return verdict != KeyVerdict.Open;
         });
-        return verdict == KeyVerdict.Trusted ? null
-            : verdict == KeyVerdict.Open && DescribeFailure() is { } failure ? $"its key cannot be checked. {failure}"
-            : "it has no current key in this database. Check that both processes use the same database, tables and group";
+        _wakeUp.Release();
+        return verdict switch
+        {
+            KeyVerdict.Trusted => null,
+            KeyVerdict.Unknown => "it has no key in this database. Check that both processes use the same database, tables and group",
+            _ when DescribeFailure() is { } failure => $"its key cannot be checked. {failure}",
+            _ => "its key was not confirmed in time. It cannot write to this database, which is slow, or is a copy of the peer's",
+        };
     }
 
     private string? DescribeFailure()
@@ -128,13 +135,19 @@ internal sealed class KeyHandshake : TlsHandshake
 
     private void Run(SeatRows rows)
     {
-        var runner = _database.RunnerFor(rows, _gate);
+        var (runner, outage) = (_database.RunnerFor(rows, _gate), new Episode());
         while (AwaitTurn())
         {
             // A failed statement is no exception. After anything else, the ring has not planned its next attempt.
             if (rows.Thread.Try(() => runner.Run(_ring.Refresh())) is not null)
                 rows.Thread.TrySleep(KeyRing.LongestGap);
             Publish();
+            var failure = DescribeFailure();
+            if (outage.IsDue(JournalHold.Now, failure is not null, _settings.KeyRenewInterval))
+            {
+                Warn("This process cannot renew its key in the database. Peers that can use the database will refuse it after "
+                    + $"{_settings.KeyLifetime.TotalSeconds:0} s. {failure}");
+            }
         }
 
         rows.Thread.Try(() => runner.Run(_ring.Withdraw()));

@@ -23,6 +23,7 @@ internal sealed class SeatDatabase : IDisposable
     private readonly DatabaseLink _snapshotLink;
     private readonly PluginDatabase _snapshots;
     private readonly string _prefix;
+    private volatile bool _hasKeys;
     private ShortColumn? _journalColumn;
     private ShortColumn? _snapshotColumn;
 
@@ -93,11 +94,19 @@ internal sealed class SeatDatabase : IDisposable
     /// <summary>The same for the snapshot table.</summary>
     public SeatRows OpenSnapshots() => Open(_snapshotLink, _snapshotColumn, ISnapshotTable.ThreadName);
 
+    /// <summary>The same for the keys. The connection then stays open, so that a changed password or a full server ends no key.</summary>
+    public SeatRows OpenKeys()
+    {
+        _hasKeys = true;
+        return OpenSnapshots();
+    }
+
     /// <summary>Closes the roles' connections once they are idle. A voter must not, because it may not get another one.</summary>
     public void CloseIdleConnections()
     {
         _journalLink.CloseIfIdle();
-        _snapshotLink.CloseIfIdle();
+        if (!_hasKeys)
+            _snapshotLink.CloseIfIdle();
     }
 
     /// <summary>The same for all connections, in a process without a seat.</summary>

@@ -19,7 +19,7 @@ internal abstract class TlsHandshake
     private readonly LogLimit _refusals = new(maxSubjects: 256);
 
     /// <summary>Logs a warning.</summary>
-    public Action<string> Warn { private get; set; } = _ => { };
+    public Action<string> Warn { protected get; set; } = _ => { };
 
     /// <summary>When this process's certificate or one of its issuers expires, in local time; null for never.</summary>
     public virtual DateTime? NotAfter => null;

@@ -44,10 +44,46 @@ public sealed class KeyRingSpec
         KeyRing? newcomer = null;
         Execute(old, afterWrite: () => newcomer = Started("new"));
 
+        Assert.Equal(KeyVerdict.Trusted, old.Judge("new", _now));
         Pass(TimeSpan.FromMilliseconds(100), old);
         Execute(newcomer!);
 
         Assert.True(newcomer!.Trusts("old"));
+    }
+
+    [Fact]
+    public void A_newcomer_with_a_slow_first_read_should_still_get_a_renewal_but_only_one()
+    {
+        var (old, newcomer) = (Started("old"), NewRing("new"));
+        Execute(newcomer, afterWrite: () =>
+        {
+            Execute(old);
+            Pass(KeyRing.LongestGap, old);
+        });
+
+        old.Judge("new", _now);
+        Assert.Equal(1, Pass(TimeSpan.FromMilliseconds(100), old));
+        Execute(newcomer);
+        Execute(old);
+        old.Judge("new", _now);
+
+        Assert.True(newcomer.Trusts("old"));
+        Assert.Equal(0, Pass(KeyRing.LongestGap, old));
+    }
+
+    [Fact]
+    public void A_peer_should_not_choose_how_long_its_key_outlasts_its_last_write()
+    {
+        var (ring, limit) = (Started("own"), KeyRingRun.Settings.LongestKeyLifetime);
+        var patient = new SeatSettings(TimeSpan.FromDays(1), 0.01);
+        Execute(new KeyRing("revoked", random: 0, isClient: true, patient));
+        Execute(ring);
+        Assert.True(ring.Trusts("revoked") && patient.KeyRenewInterval <= limit / 6);
+
+        for (var end = _now + limit; _now < end;)
+            Pass(KeyRingRun.Settings.KeyRenewInterval, ring);
+
+        Assert.False(ring.Trusts("revoked"));
     }
 
     [Fact]

@@ -64,7 +64,8 @@ public sealed class DatabaseTrustSpec : SeatBed
         // Akka.Remote answers a peer's first message with its own address.
         Assert.Equal(isAdmitted ? AddressOf(replica) : null, await stranger.Knock(AddressOf(replica)).Announced.WaitAsync(Patience));
         if (!isAdmitted)
-            await UntilAsync(() => replica.Log.Any(line => line.Contains("has no current key", StringComparison.Ordinal)));
+            await UntilAsync(() => replica.Log.Any(line => line.Contains(visitor.Contains("before", StringComparison.Ordinal)
+                ? "was not confirmed" : "has no key in this database", StringComparison.Ordinal)));
     }
 
     [Fact]
