@@ -28,14 +28,17 @@ public sealed class SeatExitSpec
     [InlineData(true)]
     public async Task A_host_that_is_stopped_while_it_waits_for_its_database_should_not_crash(bool startsConcurrently)
     {
-        var missing = Path.Combine(Path.GetTempPath(), $"missing-{Guid.NewGuid():N}");
-        await using var process = Start(missing, SeatedHost.End.Exit, startsConcurrently);
+        // A file that cannot be opened is an outage. A missing folder would end the start.
+        var folder = Directory.CreateTempSubdirectory("akka-consensus-");
+        folder.CreateSubdirectory("shop.db");
+        await using var process = Start(folder.FullName, SeatedHost.End.Exit, startsConcurrently);
         await process.SaidAsync("no seat yet");
 
         process.Signal("TERM");
 
         Assert.Equal(143, await process.EndAsync());
         Assert.DoesNotContain(process.Lines, line => line.StartsWith("Unhandled exception", StringComparison.Ordinal));
+        folder.Delete(recursive: true);
     }
 
     private static LoggedProcess Start(string folder, SeatedHost.End end, bool startsConcurrently = false) =>
