@@ -158,8 +158,8 @@ internal static class OperatorHelpTexts
         """;
 
     public const string Partitions = """
-        Lists each partitioned worker that at least one process runs. A replica is `leaving` while it passes its partitions on, because it
-        is stopping or cannot run its workers. A partition is `unowned` for a moment while it moves. --json lists every partition.
+        Lists each partitioned worker that at least one process runs. A replica is `leaving` while it passes its partitions on, as when it
+        is stopping. A partition is `unowned` for a moment while it moves. --json lists every partition.
 
         Examples:
           akka-consensus partitions

@@ -3,9 +3,9 @@ namespace Akka.Consensus.Hosting;
 /// <summary>Work that runs only while its process holds a lock. See <see cref="WorkerExtensions.AddLockedWorker"/>.</summary>
 public interface ILockedWorker
 {
-    /// <summary>Does the work. Called once for each grant. If it returns without a loss, this process does not queue again.</summary>
+    /// <summary>Does the work. Called once for each grant. If it returns uncancelled, this process does not queue again.</summary>
     /// <param name="held">The lock. It is released when the work has completed.</param>
-    /// <param name="cancellationToken">Cancelled when the lock is lost, or the host or the ActorSystem shuts down.</param>
+    /// <param name="cancellationToken">Cancelled when the lock is lost or moves, or the host or the ActorSystem shuts down.</param>
     Task RunAsync(LockHandle held, CancellationToken cancellationToken);
 }
 

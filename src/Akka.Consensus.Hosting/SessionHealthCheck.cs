@@ -3,6 +3,7 @@ using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Partitions;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -13,7 +14,8 @@ namespace Akka.Consensus.Hosting;
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
 /// Degraded while the session is suspended, because the cluster has not responded for half its time to live. Also degraded by a lease
 /// that stays refused, a second or wrong Akka cluster, an unrecognized version of Akka.NET, a stuck transaction, or a participant that
-/// cannot recover or may lose a vote, and by a worker whose fencing guard has another group's token. Sends no request.
+/// cannot recover or may lose a vote, and by a worker that keeps throwing, has a partition without an owner, or whose fencing guard has
+/// another group's token. Sends no request.
 /// </summary>
 internal sealed class SessionHealthCheck : IAkkaHealthCheck
 {
@@ -35,6 +37,7 @@ internal sealed class SessionHealthCheck : IAkkaHealthCheck
             Transactions.Runtime.ActiveTransactions.Get(system).DescribeStuck(Consensus.Get(system).Settings.TransactionStuckAfter),
             RefusedLeases.Of(system).Problems.ToList() is [var first, ..] refused ? $"Refused leases: {refused.Count}. {first}" : null,
             ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client.ForeignTokens.Problem,
+            WorkerProblems.Of(ReplicatedLocks.Get(system))?.Text,
             Workaround.ProblemOf(system),
         ];
         var text = string.Join(' ', problems.OfType<string>());

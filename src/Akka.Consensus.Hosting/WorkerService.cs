@@ -1,4 +1,4 @@
-using Akka.Consensus.Locks;
+using Akka.Consensus.Partitions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -13,12 +13,13 @@ namespace Akka.Consensus.Hosting;
 /// <param name="prepare">Returns the loop. Throws if it can never run.</param>
 /// <param name="log">The worker's log.</param>
 /// <param name="cancellation">Shared by the workers of the host.</param>
+/// <param name="lockCount">How many locks the loop holds or awaits at most.</param>
 internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
-    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log, WorkerCancellation cancellation)
+    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log, WorkerCancellation cancellation, int lockCount = 1)
     : IHostedLifecycleService, IDisposable
 {
-    private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
+    // A worker that keeps throwing is restarted much more often.
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource _stop = cancellation.Add();
 
@@ -34,8 +35,15 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
     public Task StartedAsync(CancellationToken cancellationToken)
     {
         var locks = resolve();
-        var (loop, runtime) = (prepare(locks), (locks as ReplicatedLocks)?.Client.Runtime ?? ClientRuntime.Real);
-        _running = Task.Run(() => RunAsync(loop, runtime, _stop.Token), CancellationToken.None);
+        var (loop, own) = (prepare(locks), locks as ReplicatedLocks);
+        var workers = own is null ? null : ProcessWorkers.Of(own);
+        workers?.Budget.Reserve(name, lockCount);
+        _running = Task.Run(async () =>
+        {
+            await RunAsync(loop, own?.Client.Runtime ?? ClientRuntime.Real, workers?.Problems, _stop.Token).ConfigureAwait(false);
+            workers?.Problems.Clear(this);
+            workers?.Budget.Return(lockCount);
+        }, CancellationToken.None);
         if (locks is ReplicatedLocks { System: { } system } ofSystem)
         {
             ofSystem.Shutdown.KeepOpenUntil(() => _running);
@@ -61,13 +69,12 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
     // A host can be disposed of without a stop. The source stays usable, because the loop may still be running.
     public void Dispose() => _ = _stop.CancelAsync();
 
-    private async Task RunAsync(Func<CancellationToken, Task> loop, ClientRuntime runtime, CancellationToken stop)
+    private async Task RunAsync(Func<CancellationToken, Task> loop, ClientRuntime runtime, WorkerProblems? problems, CancellationToken stop)
     {
         _isInWorker.Value = true;
-        var delay = new RetryDelay(FirstDelay, LongestDelay, runtime.Random);
+        var (restarts, logAt) = (new Restarts(runtime), TimeSpan.MinValue);
         while (!stop.IsCancellationRequested)
         {
-            var begun = runtime.Now;
             try
             {
                 await loop(stop).ConfigureAwait(false);
@@ -84,12 +91,17 @@ internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
             }
             catch (Exception failure)
             {
-                WorkerLog.Failed(log, name, failure);
+                var (recovery, cause) = (restarts.Failed(), failure.GetType().Name);
+                if (recovery is not null)
+                    problems?.Report(this, $"The worker '{name}' keeps throwing {cause}. See the log.", lifetime: recovery);
+                if (recovery is null || runtime.Now >= logAt)
+                {
+                    WorkerLog.Failed(log, name, failure);
+                    logAt = runtime.Now + LogInterval;
+                }
             }
 
-            if (runtime.Now - begun > LongestDelay)
-                delay.Reset();
-            await runtime.DelayAsync(delay.Next(), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await restarts.BackOffAsync(stop).ConfigureAwait(false);
         }
     }
 }

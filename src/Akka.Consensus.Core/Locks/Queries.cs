@@ -20,7 +20,11 @@ internal sealed record LockQuery(ClientId Client, long Id, string? Name, string 
     /// <summary>Whether the answer should have <see cref="LockQueryAnswer.Unheld"/>. A node of 1.0 ignores it.</summary>
     public bool WantsUnheld { get; init; }
 
-    public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name)) && ResourceName.IsBounded(After);
+    /// <summary>The listing ends before the first name that does not begin with this. A node of 2.0 ignores it, and lists more.</summary>
+    public string Prefix { get; init; } = "";
+
+    public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name)) && ResourceName.IsBounded(After)
+        && ResourceName.IsBounded(Prefix);
 }
 
 /// <summary>Asks for the holders and waiters of one lock.</summary>

@@ -27,6 +27,8 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
         var unheld = new List<UnheldLock>();
         foreach (var (name, view) in locks.Scan(query.Name, query.After))
         {
+            if (!name.StartsWith(query.Prefix, StringComparison.Ordinal))
+                break;
             var isListed = view is not null || query.WantsUnheld;
             var held = view is { } found ? Describe(found) : null;
             if (held is not null && query.IsCompact)

@@ -12,23 +12,18 @@ namespace Akka.Consensus.Core.Partitions;
 /// <param name="count">The number of partitions.</param>
 internal class PartitionPlan(int count)
 {
-    // Half of what a client may have in flight, so that the application's own requests do not wait behind a takeover.
-    private const int MaxRequests = 256;
+    /// <summary>Half of what a client may have in flight, so that the application's requests do not wait behind a takeover.</summary>
+    public const int MaxRequests = 256;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PatienceOnProbation = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<int, Phase> _phases = [];
-    private readonly Dictionary<int, FailureStreak> _failures = [];
     private readonly Queue<int> _candidates = [];
     private readonly List<PartitionStep> _steps = [];
-    private FailureStreak? _overLimit;
     private int _requests;
     private bool _isListing;
     private bool _isStopping;
     private TimeSpan _retryAt = TimeSpan.MinValue;
-    private TimeSpan _judgeAt = TimeSpan.MinValue;
 
     // Whether a partition may have become free since the last listing began.
     private bool _isListStale = true;
@@ -41,20 +36,19 @@ internal class PartitionPlan(int count)
         Releasing,
     }
 
-    public Participation Participation { get; } = new();
+    public Announcement Announcement { get; } = new();
 
     /// <summary>The number of partitions whose workers run here and are not cancelled.</summary>
     public int Running { get; private set; }
 
     /// <summary>How many partitions this replica should run; null while that is unknown. It then keeps those that it has.</summary>
-    public int? Share => _isStopping || Participation.IsWithdrawn ? 0
-        : Participation.Rank is { } rank ? ShareOf(rank, Participation.Replicas) : null;
+    public int? Share => _isStopping ? 0 : Announcement.Rank is { } rank ? ShareOf(rank, Announcement.Replicas) : null;
 
     /// <summary>Whether the replica has stopped, and holds nothing.</summary>
-    public bool IsFinished => _isStopping && _phases.Count == 0 && !_isListing && Participation.IsOut;
+    public bool IsFinished => _isStopping && _phases.Count == 0 && !_isListing && Announcement.IsOut;
 
     /// <summary>When <see cref="Advance"/> must be called even if nothing happens; null for never.</summary>
-    public TimeSpan? WakeAt => _isStopping ? null : NeedsList ? _retryAt : Participation.JoinAt;
+    public TimeSpan? WakeAt => _isStopping ? null : NeedsList ? _retryAt : Announcement.JoinAt;
 
     private bool NeedsMore => Running + _requests < Share;
 
@@ -65,7 +59,7 @@ internal class PartitionPlan(int count)
     /// <param name="otherCount">Their number of partitions, if it is not this replica's.</param>
     public void See(IEnumerable<FencingToken> replicas, int? otherCount)
     {
-        Participation.See(replicas, otherCount);
+        Announcement.See(replicas, otherCount);
         _isListStale = true;
     }
 
@@ -73,7 +67,7 @@ internal class PartitionPlan(int count)
     public void Listed(IReadOnlySet<int> held)
     {
         _isListing = false;
-        if (Participation.Rank is not { } rank)
+        if (Announcement.Rank is not { } rank)
         {
             _isListStale = true;
             return;
@@ -81,7 +75,7 @@ internal class PartitionPlan(int count)
 
         // Each replica begins elsewhere in the list, so that they rarely request the same partition.
         var free = Enumerable.Range(0, count).Where(partition => !held.Contains(partition)).ToList();
-        var first = free.Count * rank / Participation.Replicas;
+        var first = free.Count * rank / Announcement.Replicas;
         foreach (var partition in free.Skip(first).Concat(free.Take(first)))
             _candidates.Enqueue(partition);
     }
@@ -89,7 +83,6 @@ internal class PartitionPlan(int count)
     public void Acquired(int partition)
     {
         _requests--;
-        _overLimit = null;
         if (Running >= Share)
         {
             Enter(partition, Phase.Releasing, PartitionAction.Release);
@@ -107,32 +100,8 @@ internal class PartitionPlan(int count)
 
         // The rest of the list is probably outdated too. Another replica's grant is itself a change, which causes a new listing.
         _candidates.Clear();
-        if (refusal == PartitionRefusal.Taken)
-            return;
-        (_isListStale, _retryAt) = (true, now + RetryInterval);
-        if (refusal != PartitionRefusal.OverLimit)
-            return;
-        _overLimit = FailureStreak.Extend(_overLimit, now, run: TimeSpan.Zero);
-        if (_overLimit.Value.HasLasted(PatienceAt(now), now))
-            Participation.Withdraw(now);
-    }
-
-    /// <summary>A partition's worker has thrown after a run of this length, and will be restarted.</summary>
-    public void Failed(TimeSpan now, int partition, TimeSpan run)
-    {
-        if (!IsRunning(partition))
-            return;
-        _failures[partition] = FailureStreak.Extend(_failures.TryGetValue(partition, out var streak) ? streak : null, now, run);
-
-        // Counting takes time, and workers that keep failing call this again.
-        if (now < _judgeAt)
-            return;
-        _judgeAt = now + RetryInterval;
-
-        // A few failing workers point to their partitions' data, and moving those would not help. A majority points to this replica.
-        var patience = PatienceAt(now);
-        if (2 * _failures.Values.Count(failures => failures.HasLasted(patience, now)) > Running)
-            Participation.Withdraw(now);
+        if (refusal != PartitionRefusal.Taken)
+            (_isListStale, _retryAt) = (true, now + RetryInterval);
     }
 
     /// <summary>A partition's lock was lost.</summary>
@@ -161,9 +130,9 @@ internal class PartitionPlan(int count)
     /// <summary>Returns what to do now, in order.</summary>
     public IReadOnlyList<PartitionStep> Advance(TimeSpan now)
     {
-        Participation.Advance(now, _isStopping, _steps);
+        Announcement.Advance(now, _isStopping, _steps);
         if (Share is { } share && Running > share)
-            GiveUp(now, Running - share);
+            GiveUp(Running - share);
         Request();
         if (NeedsList && now >= _retryAt)
         {
@@ -177,23 +146,17 @@ internal class PartitionPlan(int count)
     }
 
     /// <summary>
-    /// The oldest replicas get the remainder. So no share grows when a replica joins, and none shrinks when one leaves: only the partitions
-    /// of that replica move.
+    /// The first replicas get the remainder. So no share grows when a replica joins, and none shrinks when one leaves: only the partitions
+    /// of that replica move. Replicas of different releases must agree on this, so <see cref="BalancePlan{TWorker}"/> only reorders.
     /// </summary>
     protected virtual int ShareOf(int rank, int replicas) => count / replicas + (rank < count % replicas ? 1 : 0);
 
-    private TimeSpan PatienceAt(TimeSpan now) => Participation.IsOnProbation(now) ? PatienceOnProbation : Patience;
-
     private bool IsRunning(int partition) => _phases.TryGetValue(partition, out var phase) && phase == Phase.Running;
 
-    /// <summary>Failing workers go first: moving them interrupts no useful work.</summary>
-    private void GiveUp(TimeSpan now, int surplus)
+    private void GiveUp(int surplus)
     {
-        var running = _phases.Keys.Where(IsRunning).OrderByDescending(IsFailing).ThenByDescending(partition => partition);
-        foreach (var partition in running.Take(surplus).ToList())
+        foreach (var partition in _phases.Keys.Where(IsRunning).OrderDescending().Take(surplus).ToList())
             Cancel(partition);
-
-        bool IsFailing(int partition) => _failures.TryGetValue(partition, out var streak) && streak.IsCurrent(now);
     }
 
     private void Request()
@@ -217,7 +180,6 @@ internal class PartitionPlan(int count)
     private void Cancel(int partition)
     {
         Running--;
-        _failures.Remove(partition);
         Enter(partition, Phase.Cancelled, PartitionAction.Cancel);
     }
 

@@ -34,9 +34,6 @@ internal enum PartitionRefusal
     /// <summary>Another replica holds it.</summary>
     Taken,
 
-    /// <summary>The group did not respond, or the session has ended.</summary>
+    /// <summary>The group did not respond, the session has ended, or this process may hold no more locks.</summary>
     Unavailable,
-
-    /// <summary>This process may hold no more locks.</summary>
-    OverLimit,
 }

@@ -17,7 +17,8 @@ internal static class RegistryReader
             var locks = new List<HeldLock>();
             for (var after = ClusterLocks.Prefix; ClusterLocks.IsReserved(after) && IsBeforeViews(after);)
             {
-                var page = await client.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, Name: null, after, IsLinearizable: true),
+                var page = await client.AskAsync<LockQueryAnswer>(
+                    id => new LockQuery(default, id, Name: null, after, IsLinearizable: true) { Prefix = ClusterLocks.Prefix },
                     Patience, CancellationToken.None).ConfigureAwait(false);
                 locks.AddRange(page.Locks);
                 after = page.IsComplete || string.CompareOrdinal(page.UpTo, after) <= 0 ? "" : page.UpTo;

@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks.Session;
 
@@ -13,9 +14,7 @@ internal sealed class FeedClient(ClientRuntime runtime, TimeSpan interval, Func<
     // Any number of watches may begin, or fall behind, at the same time.
     private const int MaxReads = 64;
 
-    private readonly Lock _gate = new();
-    private readonly LinkedList<TaskCompletionSource> _waiting = [];
-    private int _reads;
+    private readonly ConcurrencyLimit _reads = new(runtime, MaxReads);
 
     public FeedClient(SessionClient session)
         : this(session.Runtime, session.Settings.ObserveInterval, session.Epoch, session.NextId)
@@ -34,44 +33,5 @@ internal sealed class FeedClient(ClientRuntime runtime, TimeSpan interval, Func<
     public long OwnReads { get; } = newNumber();
 
     /// <summary>Runs a read of a single watch, when few enough others are running.</summary>
-    public async Task<T> InTurnAsync<T>(Func<Task<T>> read, CancellationToken cancellationToken)
-    {
-        LinkedListNode<TaskCompletionSource>? place = null;
-        lock (_gate)
-        {
-            if (_reads < MaxReads)
-                _reads++;
-            else
-                place = _waiting.AddLast(new TaskCompletionSource(runtime.Completion));
-        }
-
-        try
-        {
-            if (place is not null)
-                await runtime.WaitAsync(place.Value.Task, cancellationToken).ConfigureAwait(false);
-            return await read().ConfigureAwait(false);
-        }
-        finally
-        {
-            lock (_gate)
-                Leave(place);
-        }
-    }
-
-    private void Leave(LinkedListNode<TaskCompletionSource>? place)
-    {
-        if (place?.List is not null)
-        {
-            _waiting.Remove(place);
-        }
-        else if (_waiting.First is { } next)
-        {
-            _waiting.Remove(next);
-            runtime.Complete(next.Value);
-        }
-        else
-        {
-            _reads--;
-        }
-    }
+    public Task<T> InTurnAsync<T>(Func<Task<T>> read, CancellationToken cancellationToken) => _reads.RunAsync(read, cancellationToken);
 }

@@ -67,7 +67,7 @@ internal sealed class LockSearch(Func<Func<long, Query>, Task<LockQueryAnswer>> 
         async Task<LockQueryAnswer> AddAsync(string? name, string from)
         {
             var page = await ask(id =>
-                new LockQuery(default, id, name, from, IsLinearizable: true) { IsCompact = isCompact, WantsUnheld = true })
+                new LockQuery(default, id, name, from, IsLinearizable: true) { IsCompact = isCompact, WantsUnheld = true, Prefix = prefix })
                 .ConfigureAwait(false);
             held.AddRange(page.Locks.Where(l => IsWanted(l.Name)).Select(StatusMapping.Of));
             unheld.AddRange(page.Unheld.Where(l => IsWanted(l.Name)));

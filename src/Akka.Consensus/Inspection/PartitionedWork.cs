@@ -6,7 +6,7 @@ namespace Akka.Consensus.Inspection;
 /// <summary>The partitions of one process.</summary>
 /// <param name="Node">Its node, or its host and process id.</param>
 /// <param name="Session">Its session.</param>
-/// <param name="IsLeaving">Whether it still has partitions, but no share: it is stopping, or cannot run its workers.</param>
+/// <param name="IsLeaving">Whether it still has partitions, but no share, as when it is stopping.</param>
 /// <param name="Partitions">In ascending order.</param>
 internal sealed record PartitionOwner(string Node, long Session, bool IsLeaving, IReadOnlyList<int> Partitions);
 

@@ -39,7 +39,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     internal SessionShutdown Shutdown { get; } = new();
 
-    /// <summary>The feeds that the observers of all elections share.</summary>
+    /// <summary>The feeds that the observers of all elections and the workers share.</summary>
     internal SharedFeeds<EventPosition, LockEvent> ElectionFeeds =>
         LazyInitializer.EnsureInitialized(ref field, () => ElectionLog.CreateFeeds(Client));
 

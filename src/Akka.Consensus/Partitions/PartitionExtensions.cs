@@ -19,6 +19,7 @@ public static class PartitionExtensions
     /// <param name="work">Called for each partition that this process gets. Its token is cancelled when the partition moves or is lost. If
     /// it throws, it is called again after a back-off. If it returns, the process keeps the partition.</param>
     /// <param name="cancellationToken">Stops all work, and passes the partitions on.</param>
+    /// <exception cref="InvalidOperationException">One replica could not hold the partitions of all workers of this process.</exception>
     /// <exception cref="OperationCanceledException">The caller cancelled. The work has stopped, and the locks are released.</exception>
     /// <exception cref="ObjectDisposedException">The client was closed, or the ActorSystem has terminated.</exception>
     public static Task RunPartitionsAsync(this IReplicatedLocks locks, string name, int partitions,
@@ -26,6 +27,20 @@ public static class PartitionExtensions
     {
         ArgumentNullException.ThrowIfNull(work);
         var own = PartitionLocks.Of(locks, name, partitions);
-        return new PartitionRunner(own, new PartitionPlan(partitions), work, own.Client.Log.At).RunAsync(cancellationToken);
+        own.Workers.Budget.Reserve(name, WorkerBudget.LocksOf(partitions));
+        return RunAsync(own, work, cancellationToken);
+    }
+
+    private static async Task RunAsync(PartitionLocks locks, Func<WorkPartition, CancellationToken, Task> work, CancellationToken stop)
+    {
+        try
+        {
+            var runner = new PartitionRunner(locks, new PartitionPlan(locks.Count), work, locks.Client.Log.At);
+            await runner.RunAsync(stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            locks.Workers.Budget.Return(WorkerBudget.LocksOf(locks.Count));
+        }
     }
 }

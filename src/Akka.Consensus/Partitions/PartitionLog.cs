@@ -14,7 +14,6 @@ internal sealed class PartitionLog(PartitionLocks locks, PartitionLogWriter writ
     private readonly string _name = Printable.Text(locks.Name);
     private int? _share;
     private int? _otherCount;
-    private bool _isWithdrawn;
 
     public void Failed(int partition, Exception failure) =>
         Write(_limit.TryPass("failure", $"{partition}") ? LogLevel.ErrorLevel : LogLevel.DebugLevel, failure,
@@ -34,20 +33,13 @@ internal sealed class PartitionLog(PartitionLocks locks, PartitionLogWriter writ
     /// <summary>Logs how the plan differs from that of the last call. Only the runner's loop may call this.</summary>
     public void Changes(PartitionPlan plan)
     {
-        var participation = plan.Participation;
-        if (participation.OtherCount is { } other && other != _otherCount)
+        if (plan.Announcement.OtherCount is { } other && other != _otherCount)
         {
             Write(LogLevel.WarningLevel, null, $"This replica has {locks.Count} partitions for '{_name}', but others have {other}. "
                 + "It runs none until they have all stopped. That is expected during a rollout that changes the number.");
         }
 
-        if (participation.IsWithdrawn && !_isWithdrawn)
-        {
-            Write(LogLevel.WarningLevel, null, $"This replica passes its partitions of '{_name}' to the other replicas, because it "
-                + "cannot run them. See its earlier errors. It tries again within five minutes.");
-        }
-
-        (_otherCount, _isWithdrawn) = (participation.OtherCount, participation.IsWithdrawn);
+        _otherCount = plan.Announcement.OtherCount;
         if (plan.Running != plan.Share || plan.Running == _share)
             return;
         _share = plan.Running;

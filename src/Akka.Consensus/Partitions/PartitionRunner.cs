@@ -9,11 +9,12 @@ namespace Akka.Consensus.Partitions;
 /// <summary>The shell of a <see cref="PartitionPlan"/>. It carries out the plan's steps, and reports their ends. Runs once.</summary>
 /// <remarks>Only the loop touches the plan and the fields. All other code posts to it, at most a few reports for each partition.</remarks>
 internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, Func<WorkPartition, CancellationToken, Task> work,
-    PartitionLogWriter write)
+    PartitionLogWriter write) : ISpreadWorker
 {
     private readonly Inbox _reports = new(locks.Client.Runtime);
     private readonly Dictionary<int, PartitionWorker> _workers = [];
     private readonly PartitionLog _log = new(locks, write);
+    private readonly PartitionHealth _health = new(locks.Name, locks.Workers.Problems);
     private LockHandle? _announcement;
     private TimeSpan? _alarm;
     private Exception? _fatal;
@@ -41,8 +42,15 @@ internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, 
             _log.Changes(plan);
         }
 
+        _health.Clear();
         ExceptionDispatchInfo.Throw(_fatal!);
     }
+
+    public void StepBack(bool isHolder) => Post(() =>
+    {
+        if (plan.Announcement.Rank is { } rank && isHolder == rank < locks.Count % plan.Announcement.Replicas)
+            plan.Announcement.StepBack();
+    });
 
     private void Post(Action report) => _reports.Post(report);
 
@@ -71,7 +79,7 @@ internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, 
                 _ = ReportAsync(locks.JoinAsync(stop), Joined, AcquireResult.Failed(AcquireFailure.Cancelled));
                 break;
             case PartitionAction.Leave:
-                _ = ReleaseAsync(_announcement!, plan.Participation.Left);
+                _ = ReleaseAsync(_announcement!, plan.Announcement.Left);
                 break;
             case PartitionAction.List:
                 _ = ReportAsync(locks.ListOwnedAsync(stop), plan.Listed, []);
@@ -98,13 +106,13 @@ internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, 
         if (result.Handle is not { } held)
         {
             RefusalOf(result.Failure!);
-            plan.Participation.NotJoined(Runtime.Now);
+            plan.Announcement.NotJoined(Runtime.Now);
             return;
         }
 
         _announcement = held;
-        plan.Participation.Joined(held.Token);
-        held.Lost.Register(() => Post(() => plan.Participation.Lost(held.Token)));
+        plan.Announcement.Joined(held.Token);
+        held.Lost.Register(() => Post(() => plan.Announcement.Lost(held.Token)));
     }
 
     private void Acquired(int partition, AcquireResult result)
@@ -135,26 +143,35 @@ internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, 
         var cause = AcquireFailures.Of(failure, locks.Name, TimeSpan.Zero, locks.Client.Settings, CancellationToken.None);
         if (cause is ObjectDisposedException)
             Stop(cause);
-        if (cause is not ConsensusOverloadedException)
-            return PartitionRefusal.Unavailable;
-        _log.OverLimit(cause);
-        return PartitionRefusal.OverLimit;
+        if (cause is ConsensusOverloadedException)
+            _log.OverLimit(cause);
+        return PartitionRefusal.Unavailable;
     }
 
     private async Task FollowAsync(PartitionInstruments instruments, CancellationToken stop)
     {
+        var balancer = locks.Workers.Balancer;
         try
         {
-            await locks.FollowAsync(view => Post(() =>
+            await locks.FollowAsync(() => balancer.Changed(this), view =>
             {
-                plan.See(view.Replicas, view.OtherCount);
-                instruments.SetUnowned(Math.Max(0, (view.OtherCount ?? locks.Count) - view.Owned));
-            }), stop).ConfigureAwait(false);
+                Post(() => See(view, instruments));
+                balancer.See(this, view.Line);
+            }, stop).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
+            balancer.Remove(this);
             Post(() => Stop(failure));
         }
+    }
+
+    private void See(ReplicaView view, PartitionInstruments instruments)
+    {
+        plan.See(view.Replicas, view.OtherCount);
+        var unowned = Math.Max(0, (view.OtherCount ?? locks.Count) - view.Owned);
+        instruments.SetUnowned(unowned);
+        _health.SetUnowned(unowned);
     }
 
     /// <summary>Reports a call's result. If the call throws, the runner stops, and the plan gets a substitute so that it can end.</summary>
@@ -180,11 +197,12 @@ internal sealed class PartitionRunner(PartitionLocks locks, PartitionPlan plan, 
         await worker.RunAsync(work, Failed, () => Post(() => _log.Late(partition))).ConfigureAwait(false);
         Post(() => plan.Ended(partition));
 
-        void Failed(Exception failure, TimeSpan run)
+        void Failed(Exception failure, TimeSpan? recovery)
         {
             instruments.Failed();
             Post(() => _log.Failed(partition, failure));
-            PostFor(partition, worker, () => plan.Failed(Runtime.Now, partition, run));
+            if (recovery is { } lifetime)
+                PostFor(partition, worker, () => _health.KeepsFailing(partition, failure, lifetime));
         }
     }
 

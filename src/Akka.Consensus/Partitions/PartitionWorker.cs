@@ -10,9 +10,6 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
     /// <summary>How long cancelled work may take before it is reported as late.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
-
     private readonly TaskCompletionSource _cancelled = new(held.Runtime.Completion);
 
     public LockHandle Held => held;
@@ -23,9 +20,9 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
 
     /// <summary>Completes when the work was cancelled and has ended. Never throws.</summary>
     /// <param name="work">The application's work.</param>
-    /// <param name="failed">Reports an exception of the work, and how long that run took.</param>
+    /// <param name="failed">Reports an exception of the work, and the result of <see cref="Restarts.Failed"/>.</param>
     /// <param name="late">Reports that the work ignores its cancellation.</param>
-    public async Task RunAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception, TimeSpan> failed, Action late)
+    public async Task RunAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception, TimeSpan?> failed, Action late)
     {
         // The link cancels the work after a loss even if the thread pool is exhausted.
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(held.Lost);
@@ -42,7 +39,7 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
         await Runtime.WaitAsync(running, held.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static async Task CancelAsync(CancellationTokenSource source, Action<Exception, TimeSpan> failed)
+    private static async Task CancelAsync(CancellationTokenSource source, Action<Exception, TimeSpan?> failed)
     {
         try
         {
@@ -50,19 +47,18 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
         }
         catch (AggregateException ofCallbacks)
         {
-            failed(ofCallbacks, TimeSpan.Zero);
+            failed(ofCallbacks, null);
         }
     }
 
-    private async Task RepeatAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception, TimeSpan> failed,
+    private async Task RepeatAsync(Func<WorkPartition, CancellationToken, Task> work, Action<Exception, TimeSpan?> failed,
         CancellationToken ended)
     {
-        var delay = new RetryDelay(FirstDelay, LongestDelay, Runtime.Random);
+        var restarts = new Restarts(Runtime);
 
         // After a pause of the process, the handle knows of the loss before the token does.
         while (!ended.IsCancellationRequested && held.State != LockState.Lost)
         {
-            var begun = Runtime.Now;
             try
             {
                 await Runtime.CallAsync(() => work(partition, ended)).ConfigureAwait(false);
@@ -74,12 +70,10 @@ internal sealed class PartitionWorker(WorkPartition partition, LockHandle held)
             }
             catch (Exception failure)
             {
-                failed(failure, Runtime.Now - begun);
+                failed(failure, restarts.Failed());
             }
 
-            if (Runtime.Now - begun > LongestDelay)
-                delay.Reset();
-            await Runtime.DelayAsync(delay.Next(), ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await restarts.BackOffAsync(ended).ConfigureAwait(false);
         }
     }
 }

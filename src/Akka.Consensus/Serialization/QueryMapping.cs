@@ -23,6 +23,7 @@ internal static class QueryMapping
                     IsLinearizable = q.IsLinearizable,
                     IsCompact = q.IsCompact,
                     WantsUnheld = q.WantsUnheld,
+                    Prefix = q.Prefix,
                 };
                 if (q.Name is { } only)
                     to.LockQuery.Name = only;
@@ -97,6 +98,7 @@ internal static class QueryMapping
             IsForwarded = from.LockQuery.IsForwarded,
             IsCompact = from.LockQuery.IsCompact,
             WantsUnheld = from.LockQuery.WantsUnheld,
+            Prefix = from.LockQuery.Prefix,
         },
         Body.QueueQuery =>
             new QueueQuery(new ClientId(from.QueueQuery.Client), from.QueueQuery.Id, from.QueueQuery.Name, from.QueueQuery.IsLinearizable)

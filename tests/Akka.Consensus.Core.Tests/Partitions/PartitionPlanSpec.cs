@@ -13,7 +13,6 @@ public sealed class PartitionPlanSpec
     private static readonly FencingToken Younger = new(90);
 
     private PartitionPlan _plan = new(4);
-    private TimeSpan _now;
 
     [Theory]
     [InlineData(1)]
@@ -36,7 +35,7 @@ public sealed class PartitionPlanSpec
         List<int> Shares(int replicas) => [.. Enumerable.Range(0, replicas).Select(rank =>
         {
             var plan = new PartitionPlan(count);
-            plan.Participation.Joined(new FencingToken(rank + 1));
+            plan.Announcement.Joined(new FencingToken(rank + 1));
             plan.See(Enumerable.Range(1, replicas).Select(token => new FencingToken(token)), otherCount: null);
             return plan.Share!.Value;
         })];
@@ -55,22 +54,11 @@ public sealed class PartitionPlanSpec
     }
 
     [Fact]
-    public void A_failing_worker_should_be_given_up_before_the_others()
-    {
-        RunAll();
-        _plan.Failed(_now, 0, run: TimeSpan.Zero);
-
-        _plan.See([Own, Younger], otherCount: null);
-
-        Expect(new(Cancel, 0), new(Cancel, 3));
-    }
-
-    [Fact]
     public void A_grant_beyond_the_share_should_be_released_without_a_start()
     {
         JoinBeside();
         _plan.Listed(new HashSet<int>());
-        _plan.Advance(_now);
+        _plan.Advance(TimeSpan.Zero);
         _plan.See([Own, Younger], otherCount: null);
 
         for (var partition = 0; partition < 3; partition++)
@@ -110,7 +98,7 @@ public sealed class PartitionPlanSpec
 
         _plan.Listed(new HashSet<int>());
 
-        Assert.InRange(_plan.Advance(_now).Count, 1, new Core.Client.ClientSettings().MaxUnanswered / 2);
+        Assert.InRange(_plan.Advance(TimeSpan.Zero).Count, 1, new Core.Client.ClientSettings().MaxUnanswered / 2);
     }
 
     [Fact]
@@ -118,109 +106,49 @@ public sealed class PartitionPlanSpec
     {
         RunAll();
 
-        _plan.Participation.Lost(Own);
+        _plan.Announcement.Lost(Own);
         _plan.See([Younger], otherCount: null);
 
         Expect(new PartitionStep(Join));
     }
 
-    [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, true)]
-    public void A_replica_should_withdraw_if_most_of_its_workers_keep_failing(int failing, bool withdraws)
-    {
-        RunHalf();
-
-        Fail(failing, seconds: 25);
-        Assert.False(_plan.Participation.IsWithdrawn);
-        Fail(failing, seconds: 15);
-
-        Assert.Equal(withdraws, _plan.Participation.IsWithdrawn);
-    }
-
     [Fact]
-    public void Failures_with_long_gaps_should_not_add_up()
+    public void A_replica_that_steps_back_should_leave_before_it_joins_and_give_up_only_the_remainder()
     {
-        RunHalf();
+        _plan = new PartitionPlan(5);
+        RunShareBeside(Younger);
 
-        for (var i = 0; i < 10; i++, _now += TimeSpan.FromMinutes(3))
-            Fail(workers: 2, seconds: 10);
-
-        Assert.False(_plan.Participation.IsWithdrawn);
-    }
-
-    [Theory]
-    [InlineData(4, false)]
-    [InlineData(10, true)]
-    public void Failures_after_long_runs_should_count_only_after_minutes(int rounds, bool withdraws)
-    {
-        RunHalf();
-        var run = TimeSpan.FromSeconds(40);
-
-        for (var i = 0; i < rounds; i++, _now += run)
-        {
-            _plan.Failed(_now, 0, run);
-            _plan.Failed(_now, 1, run);
-        }
-
-        Assert.Equal(withdraws, _plan.Participation.IsWithdrawn);
-    }
-
-    [Fact]
-    public void The_last_replica_should_not_withdraw()
-    {
-        RunAll();
-
-        Fail(workers: 4, seconds: 600);
-
-        Expect();
-    }
-
-    [Fact]
-    public void A_withdrawn_replica_should_return_immediately_if_no_other_is_left()
-    {
-        RunHalf();
-        Fail(workers: 2, seconds: 40);
-        Assert.Contains(new PartitionStep(Leave), _plan.Advance(_now));
-        _plan.Participation.Left();
+        _plan.Announcement.StepBack();
+        Expect(new PartitionStep(Leave));
         _plan.See([Younger], otherCount: null);
         Expect();
-
-        _plan.See([], otherCount: null);
-
+        _plan.Announcement.Left();
         Expect(new PartitionStep(Join));
+        _plan.Announcement.Joined(new FencingToken(100));
+        _plan.See([Younger, new FencingToken(100)], otherCount: null);
+
+        Expect(new PartitionStep(Cancel, 2));
     }
 
-    private void Expect(params PartitionStep[] steps) => Assert.Equal(steps, _plan.Advance(_now));
+    private void Expect(params PartitionStep[] steps) => Assert.Equal(steps, _plan.Advance(TimeSpan.Zero));
 
     private void JoinBeside(params FencingToken[] others)
     {
         _plan.See(others, otherCount: null);
         Expect(new PartitionStep(Join));
-        _plan.Participation.Joined(Own);
+        _plan.Announcement.Joined(Own);
         _plan.See([.. others, Own], otherCount: null);
         Expect(new PartitionStep(List));
     }
 
     private void RunAll() => RunShareBeside();
 
-    private void RunHalf() => RunShareBeside(Younger);
-
     private void RunShareBeside(params FencingToken[] others)
     {
         JoinBeside(others);
         _plan.Listed(new HashSet<int>());
-        foreach (var request in _plan.Advance(_now))
+        foreach (var request in _plan.Advance(TimeSpan.Zero))
             _plan.Acquired(request.Partition);
-        Assert.Equal(_plan.Share, _plan.Advance(_now).Count(step => step.Action == Start));
-    }
-
-    private void Fail(int workers, int seconds)
-    {
-        for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end; _now += TimeSpan.FromSeconds(2))
-        {
-            for (var partition = 0; partition < workers; partition++)
-                _plan.Failed(_now, partition, run: TimeSpan.Zero);
-        }
+        Assert.Equal(_plan.Share, _plan.Advance(TimeSpan.Zero).Count(step => step.Action == Start));
     }
 }

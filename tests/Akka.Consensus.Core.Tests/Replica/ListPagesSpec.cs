@@ -41,6 +41,19 @@ public sealed class ListPagesSpec
         Assert.Empty(held.Except(found));
     }
 
+    [Fact]
+    public void A_listing_should_end_with_its_prefix()
+    {
+        Apply(new OpenSession(Client, 1, TimeSpan.FromSeconds(10)));
+        Array.ForEach(["a/1", "b/1", "b/2", "c/1"], Acquire);
+
+        var page = (LockQueryAnswer)new QueryAnswers(_table.Locks, new History(1), new GroupSettings())
+            .Answer(TimeSpan.Zero, new LogIndex(_index), new LockQuery(Client, 1, null, "b/", IsLinearizable: true) { Prefix = "b/" });
+
+        Assert.Equal(["b/1", "b/2"], page.Locks.Select(l => l.Name));
+        Assert.True(page.IsComplete);
+    }
+
     private void Acquire(string name) =>
         Apply(new SessionRequest(new SessionId(1), ++_sequence, _sequence - 1, new Acquire(name, Waits: false)));
 

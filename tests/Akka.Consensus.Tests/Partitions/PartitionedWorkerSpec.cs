@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Tests.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Partitions;
@@ -40,6 +41,35 @@ public sealed class PartitionedWorkerSpec : TestBed
         var services = new ServiceCollection().AddPartitionedWorker<Relay>("taken", 4);
 
         Assert.ThrowsAny<ArgumentException>(() => services.AddPartitionedWorker<Relay>(name, partitions));
+    }
+
+    [Fact]
+    public void A_sum_that_one_replica_cannot_hold_should_be_refused_whatever_the_kind_of_worker()
+    {
+        var services = new ServiceCollection().AddPartitionedWorker<Relay>("largest", WorkPartition.MaxCount);
+
+        Assert.Throws<ArgumentException>(() => services.AddPartitionedWorker<Relay>("second", 4095));
+        services.AddPartitionedWorker<Relay>("second", 4094);
+
+        var refusal = Assert.Throws<ArgumentException>(() => services.AddLockedWorker<Broken>("report"));
+        Assert.StartsWith("With 'report', the workers of this process need 12289 locks", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Workers_that_keep_throwing_should_degrade_health_in_a_text_of_limited_length()
+    {
+        var host = await StartHostAsync(TestHost.Create(akka => akka.WithConsensusForDevelopment().WithConsensusReadinessCheck(), all =>
+        {
+            all.AddHealthChecks();
+            all.AddPartitionedWorker<Broken>("a-relays", 50);
+            for (var i = 0; i < 10; i++)
+                all.AddLockedWorker<Broken>($"job-{i}");
+        }));
+
+        await UntilAsync(async () => await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync() is var report
+            && report.Status == HealthStatus.Degraded && report.Entries[SessionHealthCheck.Name].Description is { } text
+            && text.Contains("'a-relays' keeps throwing IOException", StringComparison.Ordinal)
+            && text.EndsWith("'job-1' keeps throwing IOException. See the log. Further problems of workers: 8.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -87,6 +117,13 @@ public sealed class PartitionedWorkerSpec : TestBed
     }
 
     private sealed class Running : ConcurrentDictionary<int, bool>;
+
+    private sealed class Broken : IPartitionedWorker, ILockedWorker
+    {
+        public Task RunAsync(WorkPartition partition, CancellationToken cancellationToken) => throw new IOException();
+
+        public Task RunAsync(LockHandle held, CancellationToken cancellationToken) => throw new IOException();
+    }
 
     private sealed class Relay(Running running) : IPartitionedWorker
     {

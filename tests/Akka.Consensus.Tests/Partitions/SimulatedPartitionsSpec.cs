@@ -1,5 +1,6 @@
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
+using Akka.Consensus.Partitions;
 using Akka.Consensus.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
@@ -72,39 +73,77 @@ public sealed class SimulatedPartitionsSpec
         await sim.UntilAsync("it runs again", () => owners.IsBalanced(Count, "a", "b"));
 
         Assert.Equal(Count - 1, Assert.Single(owners.Starts.Distinct()).Partition.Index);
-        Assert.InRange(owners.Starts.Count, 10, 30);
+        Assert.InRange(owners.Starts.Count, 100, 200);
     });
 
     [Fact]
-    public void A_replica_whose_workers_all_fail_should_pass_its_share_on_and_return_when_they_work() => Run(async (sim, owners) =>
+    public void A_shared_fault_should_degrade_health_move_nothing_and_be_over_within_five_seconds() => Run(async (sim, owners) =>
     {
-        await StartAsync(sim, owners, "a", "b");
-        owners.Fails = (process, _) => process.Name == "c";
-        Start(sim, owners, "c");
-        await sim.UntilAsync("c has a share", () => owners.Starts.Exists(start => start.Process == "c"));
+        owners.Fails = (_, _) => true;
+        Array.ForEach(["a", "b", "c"], name => Start(sim, owners, name));
+        await sim.AdvanceAsync(5 * Second);
+        var tokens = owners.Starts.Select(start => start.Partition.Token).ToHashSet();
 
-        await sim.UntilAsync("the others run everything", () => owners.IsBalanced(Count, "a", "b"), 90 * Second);
-        await sim.AdvanceAsync(600 * Second);
-        var tries = owners.Starts.Where(start => start.Process == "c").DistinctBy(start => start.Partition.Token).Count() / (Count / 3);
-        Assert.InRange(tries, 3, 6);
-
+        await sim.AdvanceAsync(120 * Second);
+        Assert.StartsWith("The worker 'relays' keeps throwing IOException", ProblemsOf(sim, "a"), StringComparison.Ordinal);
         owners.Fails = (_, _) => false;
-        await sim.UntilAsync("c is back", () => owners.IsBalanced(Count, "a", "b", "c"), 310 * Second);
+        await sim.AdvanceAsync(5 * Second);
+
+        Assert.True(owners.IsBalanced(Count, "a", "b", "c"));
+        Assert.All(owners.Starts, start => Assert.Contains(start.Partition.Token, tokens));
+        await sim.UntilAsync("health recovers", () => ProblemsOf(sim, "a") is null, 15 * Second);
     });
 
     [Fact]
-    public void A_replica_that_may_hold_no_more_locks_should_pass_its_share_on() => ConsensusSimulation.Run(
+    public void All_partitions_should_run_within_five_seconds_after_the_quorum_is_back() => Run(async (sim, owners) =>
+    {
+        await StartAsync(sim, owners, "a", "b", "c");
+        sim.LoseQuorum();
+        await sim.AdvanceAsync(45 * Second);
+
+        sim.Heal();
+
+        await sim.UntilAsync("all run", () => owners.IsBalanced(Count, "a", "b", "c"), 5 * Second);
+    });
+
+    [Fact]
+    public void Partitions_without_an_owner_should_degrade_health_until_their_replica_has_room() => ConsensusSimulation.Run(
         new() { Hocon = "akka.consensus.client.max-operations = 32" }, async sim =>
         {
             var owners = new Ownership(sim);
             await StartAsync(sim, owners, "a");
-            for (var i = 0; i < 30; i++)
-                await sim.Process("b").Locks.Get($"other/{i}").AcquireAsync();
+            var others = await HoldAsync(sim, "b", 30);
 
             Start(sim, owners, "b");
-            await sim.UntilAsync("a gives up half", () => owners.PartitionsOf("a").Count == Count / 2);
+            await sim.AdvanceAsync(5 * Second);
+            Assert.Null(ProblemsOf(sim, "a"));
+            await sim.AdvanceAsync(10 * Second);
+            Assert.Contains("No replica owns 9 of the partitions of the worker 'relays'.", ProblemsOf(sim, "a"), StringComparison.Ordinal);
+            await Task.WhenAll(others.Select(held => held.ReleaseAsync()));
 
-            await sim.UntilAsync("a runs everything again", () => owners.IsBalanced(Count, "a"), 40 * Second);
+            await sim.UntilAsync("all run", () => owners.IsBalanced(Count, "a", "b") && ProblemsOf(sim, "a") is null, 3 * Second);
+        });
+
+    [Fact]
+    public void A_sum_that_leaves_no_room_should_be_refused_until_the_other_partitions_have_stopped() => ConsensusSimulation.Run(
+        new() { Hocon = "akka.consensus.client.max-operations = 32" }, async sim =>
+        {
+            var locks = sim.Process("a").Locks;
+            using var stop = new CancellationTokenSource();
+            var first = RunAsync("first", 20, stop.Token);
+
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync("second", 3, default));
+            Assert.Contains("max-operations to at least 34.", refusal.Message, StringComparison.Ordinal);
+            _ = RunAsync("fits", 2, default);
+            await sim.AdvanceAsync(Second);
+            await HoldAsync(sim, "a", 8);
+            await stop.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+
+            Assert.False(RunAsync("second", 3, default).IsCompleted);
+
+            Task RunAsync(string name, int count, CancellationToken token) =>
+                locks.RunPartitionsAsync(name, count, (_, _) => Task.CompletedTask, token);
         });
 
     [Fact]
@@ -168,10 +207,11 @@ public sealed class SimulatedPartitionsSpec
 
     [Fact]
     public void The_command_should_show_the_owners_and_the_unowned_partitions() => ConsensusSimulation.Run(
-        new() { Hocon = "akka.consensus.client.max-operations = 4" }, async sim =>
+        new() { Hocon = "akka.consensus.client.max-operations = 32" }, async sim =>
         {
             var (owners, commands) = (new Ownership(sim), new ConsensusCommands(sim.Process("operator").Locks));
             Assert.Equal([PartitionedWork.NoneKnown], await commands.RunAsync("partitions"));
+            await HoldAsync(sim, "a", 28);
             Start(sim, owners, "a");
             await sim.AdvanceAsync(5 * Second);
 
@@ -194,6 +234,11 @@ public sealed class SimulatedPartitionsSpec
         await sim.UntilAsync("all run", () => owners.IsBalanced(Count, names), 2 * Second);
         await sim.AdvanceAsync(Second);
     }
+
+    private static string? ProblemsOf(ConsensusSimulation sim, string name) => WorkerProblems.Of(sim.Process(name).Locks)!.Text;
+
+    private static Task<LockHandle[]> HoldAsync(ConsensusSimulation sim, string name, int count) =>
+        Task.WhenAll(Enumerable.Range(0, count).Select(i => sim.Process(name).Locks.Get($"other/{i}").AcquireAsync()));
 
     private static async Task ForceReleaseAsync(ConsensusSimulation sim, int partition)
     {

@@ -99,6 +99,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
             },
         ], IsComplete: true),
         new LockQuery(Client, 1, null, "x", IsLinearizable: true) { WantsUnheld = true },
+        new LockQuery(Client, 1, null, "x/1", IsLinearizable: true) { Prefix = "x/" },
         new LockQueryAnswer(1, [], IsComplete: true) { Unheld = [new UnheldLock("a", 2, IsDelayed: true)] },
         new ContentionAnswer(1,
         [
