@@ -28,10 +28,7 @@ internal sealed class ElectionLog(string lockName, Consistency consistency, Sess
                 Feed = query.Feed,
                 MayWait = query.MayWait,
             }, query.Consistency, timeout: null, cancellationToken).ConfigureAwait(false);
-        return page.Since > after
-            ? null
-            : new([.. page.Events.Select(e => new Change<EventPosition, LockEvent>(e.Position, e.Name, e.Size, e))], page.UpTo,
-                page.IsComplete);
+        return ChangesOf(new EventPage(page.Since, page.UpTo, page.Events, page.IsComplete), after);
     }, new FeedClient(session));
 
     public async Task<EventPosition> StartAsync(CancellationToken cancellationToken) =>
@@ -40,10 +37,16 @@ internal sealed class ElectionLog(string lockName, Consistency consistency, Sess
     public Task<EventPage> ReadAsync(EventPosition after, CancellationToken cancellationToken) =>
         ReadAsync(after, Consistency.Linearizable, only: null, cancellationToken);
 
-    public async Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken) =>
-        await _follower.NextAsync(after, cancellationToken).ConfigureAwait(false) is { } page
-            ? new EventPage(after, page.UpTo, [.. page.Changes.Select(change => change.Content)], page.IsComplete)
-            : await ReadAsync(after, consistency, only: null, cancellationToken).ConfigureAwait(false);
+    public async Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken)
+    {
+        EventPage? own = null;
+        var page = await _follower.NextAsync(after, cancellationToken).ConfigureAwait(false)
+            ?? await _follower.CatchUpAsync(after, ReadOwnAsync, cancellationToken).ConfigureAwait(false);
+        return own ?? new EventPage(after, page!.UpTo, [.. page.Changes.Select(change => change.Content)], page.IsComplete);
+
+        async Task<FeedPage<EventPosition, LockEvent>?> ReadOwnAsync() =>
+            ChangesOf(own = await ReadAsync(after, consistency, only: null, cancellationToken).ConfigureAwait(false), after);
+    }
 
     public async Task<IReadOnlyList<Func<Task<EventPage>>>> OthersAsync(EventPosition after, CancellationToken cancellationToken)
     {
@@ -60,6 +63,12 @@ internal sealed class ElectionLog(string lockName, Consistency consistency, Sess
             : null;
 
     public void Dispose() => _follower.Dispose();
+
+    /// <summary>Null if events after the position are forgotten.</summary>
+    private static FeedPage<EventPosition, LockEvent>? ChangesOf(EventPage page, EventPosition after) => page.Since > after
+        ? null
+        : new([.. page.Events.Select(e => new Change<EventPosition, LockEvent>(e.Position, e.Name, e.Size, e))], page.UpTo,
+            page.IsComplete);
 
     private async Task<EventPage> ReadAsync(EventPosition after, Consistency level, NodeId? only, CancellationToken cancellationToken)
     {

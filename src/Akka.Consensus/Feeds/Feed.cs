@@ -7,8 +7,8 @@ namespace Akka.Consensus.Feeds;
 /// <remarks>
 /// A subscription gets every change of its topic from its admission to its end. The feed never reads backwards, never waits for a watch,
 /// and repairs no gap. Instead it drops a subscription that has too many unread changes or holds up the others, and all subscriptions if
-/// the history does not continue. Their watches subscribe again, and read what lies between by themselves: see
-/// <see cref="Follower{TPosition, TContent}"/>.
+/// the history does not continue. Their watches subscribe again, and read what lies between, once for all watches of a topic:
+/// see <see cref="Follower{TPosition, TContent}"/>.
 /// </remarks>
 /// <param name="source">Sends the queries.</param>
 /// <param name="level">The consistency of the queries.</param>
@@ -19,7 +19,6 @@ internal sealed class Feed<TPosition, TContent>(FeedSource<TPosition, TContent> 
 {
     // A subscription is dropped after the page that takes its unread changes beyond this.
     private const int MaxUnreadBytes = 128 * 1024;
-    private const int BytesPerChange = 100;
 
     // After this many incomplete pages in a row, a subscription that has this much of a page holds up the others.
     private const int MaxPagesBehind = 4;
@@ -242,7 +241,7 @@ internal sealed class Feed<TPosition, TContent>(FeedSource<TPosition, TContent> 
             foreach (var subscription in _subscribers.Of(change.Name))
             {
                 subscription.Changes.Add(change);
-                reached[subscription] = reached.GetValueOrDefault(subscription) + change.Size + BytesPerChange;
+                reached[subscription] = reached.GetValueOrDefault(subscription) + change.Memory;
             }
         }
 

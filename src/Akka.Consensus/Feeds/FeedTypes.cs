@@ -25,7 +25,13 @@ internal sealed record FeedQuery<TPosition>(TPosition? After, Selection Selectio
 /// <param name="Name">The name.</param>
 /// <param name="Size">Its approximate size in bytes.</param>
 /// <param name="Content">The change.</param>
-internal sealed record Change<TPosition, TContent>(TPosition Position, string Name, int Size, TContent Content);
+internal sealed record Change<TPosition, TContent>(TPosition Position, string Name, int Size, TContent Content)
+{
+    private const int Overhead = 100;
+
+    /// <summary>The approximate number of bytes that it takes in memory.</summary>
+    public int Memory => Size + Overhead;
+}
 
 /// <summary>All selected changes between the position that was asked for and a later one.</summary>
 /// <param name="Changes">The changes, in order.</param>

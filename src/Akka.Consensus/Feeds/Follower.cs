@@ -4,11 +4,14 @@ using Akka.Consensus.Locks;
 namespace Akka.Consensus.Feeds;
 
 /// <summary>One watch's use of a feed. It says when the watch has to read the history by itself. Not thread-safe.</summary>
-internal sealed class Follower<TPosition, TContent>(Feed<TPosition, TContent> feed, Topic topic, Consistency consistency, FeedClient client)
-    : IDisposable
+internal sealed class Follower<TPosition, TContent>(Feed<TPosition, TContent> feed, SharedPages<TPosition, TContent> pages, Topic topic,
+    Consistency consistency, FeedClient client) : IDisposable
     where TPosition : struct, IComparable<TPosition>
 {
     private Subscription<TPosition, TContent>? _subscription;
+
+    // Whether it counts as a watch of its topic in the shared pages.
+    private bool _isCounted;
 
     // Whether the watch has not asked for changes since it joined. If its position is ahead of the feed's, only a node can tell whether
     // the history has that position.
@@ -22,7 +25,10 @@ internal sealed class Follower<TPosition, TContent>(Feed<TPosition, TContent> fe
     public async Task<(TPosition Position, int Epoch)> JoinAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        Dispose();
+        Leave();
+        if (!_isCounted)
+            pages.AddWatch(topic);
+        _isCounted = true;
         var joined = _subscription = new(topic, consistency);
         await client.Runtime.WaitAsync(feed.JoinAsync(joined), cancellationToken).ConfigureAwait(false);
         if (joined.Failure is { } failure)
@@ -32,7 +38,7 @@ internal sealed class Follower<TPosition, TContent>(Feed<TPosition, TContent> fe
     }
 
     /// <summary>Waits for the changes after a position. The caller must check the epoch afterwards. The page may be empty.</summary>
-    /// <returns>Null if the feed does not have them. The caller then reads one page by itself, and calls this again.</returns>
+    /// <returns>Null if the feed does not have them. The caller then calls <see cref="CatchUpAsync"/>, and this again.</returns>
     public async Task<FeedPage<TPosition, TContent>?> NextAsync(TPosition after, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -65,7 +71,22 @@ internal sealed class Follower<TPosition, TContent>(Feed<TPosition, TContent> fe
                 page.UpTo.CompareTo(after) > 0 ? page.UpTo : after, page.IsComplete);
     }
 
+    /// <summary>Reads one page of the changes that the feed does not have. The caller must check the epoch afterwards.</summary>
+    /// <param name="after">The watch's position.</param>
+    /// <param name="read">Asks a node, unless another watch has done so. Returns null if the history has a gap.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public Task<FeedPage<TPosition, TContent>?> CatchUpAsync(TPosition after, Func<Task<FeedPage<TPosition, TContent>?>> read,
+        CancellationToken cancellationToken) => pages.ReadAsync(topic, after, consistency, read, cancellationToken);
+
     public void Dispose()
+    {
+        Leave();
+        if (_isCounted)
+            pages.RemoveWatch(topic);
+        _isCounted = false;
+    }
+
+    private void Leave()
     {
         if (_subscription is not null)
             feed.Leave(_subscription);

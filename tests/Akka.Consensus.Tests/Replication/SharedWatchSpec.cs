@@ -196,6 +196,28 @@ public sealed class SharedWatchSpec
         Assert.InRange(traffic.Queries, 1, 2 * Writes);
     });
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(100)]
+    public void Watches_that_fall_behind_should_share_what_they_read(int stagger) => ConsensusSimulation.Run(Options(), async sim =>
+    {
+        const int Watches = 20, Writes = 40;
+        var (map, writer) = (sim.Process("watcher").Map("m"), sim.Process("writer").Map("m"));
+        var watches = await Task.WhenAll(Enumerable.Range(0, Watches).Select(_ => StartAsync(map.WatchAsync("busy"))));
+        var traffic = Traffic.Of(sim);
+        await Task.WhenAll(Enumerable.Range(0, Writes).Select(_ => writer.PutAsync("busy", Large)));
+        await sim.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        await Task.WhenAll(watches.Select(async (watch, number) =>
+        {
+            await sim.AdvanceAsync(TimeSpan.FromMilliseconds(number * stagger));
+            for (var version = 1; version <= Writes && await watch.MoveNextAsync(); version++)
+                Assert.Equal((MapChangeKind.Changed, version), (watch.Current.Kind, watch.Current.Version));
+        }));
+
+        Assert.InRange(traffic.Queries, Writes, 2 * Writes + 2 * Watches);
+    });
+
     [Fact]
     public void A_causal_watch_should_start_with_its_token() => ConsensusSimulation.Run(Options(), async sim =>
     {
