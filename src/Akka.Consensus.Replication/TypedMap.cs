@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Replication.Mirrors;
+using Akka.Consensus.Replication.Paxos;
 using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Replication;
@@ -13,21 +15,23 @@ namespace Akka.Consensus.Replication;
 /// A value with a member that <typeparamref name="T"/> lacks can be read. A write to its key then throws an
 /// <see cref="InvalidOperationException"/> in this process, unless <see cref="RetiredMembersAttribute"/> lists the member.
 /// If a value cannot be deserialized, a read or a watch throws the serializer's exception, with the map, the key and the version in its
-/// message. <see cref="Exception.Data"/> has them as <c>Map</c>, <c>Key</c> and <c>Version</c>. A mirror ignores the value instead.
+/// message. <see cref="Exception.Data"/> has them as <c>Map</c>, <c>Key</c> and <c>Version</c>. A mirror continues instead.
 /// </remarks>
 /// <typeparam name="T">The type of the values.</typeparam>
 /// <param name="map">The map.</param>
 /// <param name="serializer">The serializer of the values; null for JSON.</param>
-public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSerializer? serializer = null)
+public sealed class TypedMap<T>(IReplicatedMap map, IStateMachineSerializer? serializer = null)
 {
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
 
     /// <summary>
-    /// Called with the key and the exception when <see cref="MirrorAsync"/> ignores a value that it cannot deserialize. If this throws,
-    /// the mirror ends. If it is null, the mirror logs a warning. A mirror of another implementation of <see cref="IReplicatedMap"/> has no
-    /// log, and ends with the exception instead.
+    /// Called with the key and the exception when <see cref="MirrorAsync"/> finds a value that it cannot deserialize, possibly while your
+    /// code handles a report. If this throws, the mirror ends. If it is null, the mirror logs a warning. A mirror of another implementation
+    /// of <see cref="IReplicatedMap"/> has no log, and ends with the exception instead.
     /// </summary>
     public Action<string, Exception>? OnUnreadableValue { get; init; }
+
+    private ClientRuntime Runtime => (map as PaxosMap)?.Runtime ?? ClientRuntime.Real;
 
     /// <inheritdoc cref="IReplicatedMap.GetAsync"/>
     /// <returns>The value and its version; the default value and 0 if the key is absent.</returns>
@@ -103,6 +107,49 @@ public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSeriali
     public IAsyncEnumerable<MapChange<T>> WatchPrefixAsync(string prefix, long? after = null, Consistency consistency = default,
         CancellationToken cancellationToken = default) =>
         ReadAsync(map.WatchPrefixAsync(prefix, after, consistency, cancellationToken), cancellationToken);
+
+    /// <summary>Reports all keys with a prefix and their values, and again whenever they have changed.</summary>
+    /// <remarks>
+    /// <para>Each report is immutable, and shows the keys as they were at one moment, so it has all of a transaction or none of it. The
+    /// mirror keeps reading while your code handles a report, and then reports only the latest state. To see each change, use a watch.
+    /// </para>
+    /// <para>If a write of a single key cannot be deserialized, a running mirror keeps that key's last readable value. Otherwise, as when
+    /// the mirror starts later, the key is present in the report, and reading or enumerating its value throws the serializer's
+    /// exception. See <see cref="OnUnreadableValue"/>.</para>
+    /// </remarks>
+    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="cancellationToken">Stops the reports. An outage only delays them.</param>
+    /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
+    public IAsyncEnumerable<IReadOnlyDictionary<string, T>> MirrorAsync(string prefix, CancellationToken cancellationToken = default) =>
+        Latest.OfAsync(EachStateAsync(prefix, CancellationToken.None), Runtime, cancellationToken);
+
+    /// <summary>Writes an ephemeral key, and writes it again whenever it is removed, as after the loss of a session.</summary>
+    /// <param name="key">The key. Another process's later write to it stays.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="cancellationToken">Ends the call. The key stays until you remove it, or the session is closed.</param>
+    /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
+    /// <exception cref="MapFullException">The map would pass its limit.</exception>
+    public async Task KeepEphemeralAsync(string key, T value, CancellationToken cancellationToken = default)
+    {
+        await foreach (var change in map.WatchAsync(key, cancellationToken: cancellationToken).ConfigureAwait(false))
+        {
+            if (change.Written.Count == 0)
+                await Outages.OutlastAsync(WriteAsync, Runtime, cancellationToken).ConfigureAwait(false);
+        }
+
+        // An announcement replaces that of the server's former process, which may have had a later release.
+        Task<WriteResult> WriteAsync() => map.PutEphemeralAsync(key, _serializer.Write(value), cancellationToken: cancellationToken);
+    }
+
+    private async IAsyncEnumerable<IReadOnlyDictionary<string, T>> EachStateAsync(string prefix,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (state, ours) = (new MirrorState<T>(Read), map as PaxosMap);
+        var unreadable = OnUnreadableValue ?? (ours is null ? null : ours.LogUnreadable);
+        var changes = ours?.ListAndWatchAsync(prefix, cancellationToken) ?? ForeignMap.ListAndWatchAsync(map, prefix, cancellationToken);
+        await foreach (var change in changes.ConfigureAwait(false))
+            yield return state = state.After(change, unreadable);
+    }
 
     private Task<TResult> WriteAsync<TResult>(string key, T value, Func<ReadOnlyMemory<byte>, Task<TResult>> write, TimeSpan? timeout,
         CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ internal static class MapKeyCommands
     // A longer key shifts the rest of its row, because rows that are already printed cannot be realigned.
     private static readonly int[] WatchWidths = [8, 7, 24, 0];
 
-    private delegate Task<int> Run(ParseResult parsed, IReplicatedMap map, bool json, CancellationToken stop);
+    private delegate Task<int> Run(ParseResult parsed, PaxosMap map, bool json, CancellationToken stop);
 
     public static Command CreateGet()
     {
@@ -145,38 +145,20 @@ internal static class MapKeyCommands
         return Exit(failure, json);
     }
 
-    private static async Task<int> ListAsync(IReplicatedMap map, string prefix, bool json, CancellationToken stop)
+    private static async Task<int> ListAsync(PaxosMap map, string prefix, bool json, CancellationToken stop)
     {
+        var (entries, version, _) = await map.ListWholeAsync(prefix, stop);
         if (json)
         {
-            List<MapEntryJson> entries = [];
-            var version = await ListAllAsync(map, prefix, entry => entries.Add(JsonOf(entry)), stop);
-            Terminal.Out.Line(Json.Text(new MapListJson(entries.Count, version, entries)));
+            Terminal.Out.Line(Json.Text(new MapListJson(entries.Count, version, [.. entries.Select(JsonOf)])));
             return ExitCodes.Success;
         }
 
         List<string[]> rows = [["KEY", "VERSION", "VALUE"]];
-        await ListAllAsync(map, prefix, e => rows.Add([e.Key, e.Version.ToString(CultureInfo.InvariantCulture), TextOf(e.Value)]), stop);
+        rows.AddRange(entries.Select(string[] (e) => [e.Key, e.Version.ToString(CultureInfo.InvariantCulture), TextOf(e.Value)]));
         TextTable.Write(Terminal.Out, rows);
-        Terminal.Out.Line($"Count: {rows.Count - 1} keys");
+        Terminal.Out.Line($"Count: {entries.Count} keys");
         return ExitCodes.Success;
-    }
-
-    /// <returns>The version of the first page, which is the lowest.</returns>
-    private static async Task<long> ListAllAsync(IReplicatedMap map, string prefix, Action<MapEntry<ReadOnlyMemory<byte>>> add,
-        CancellationToken stop)
-    {
-        var (version, after) = ((long?)null, (string?)null);
-        do
-        {
-            var page = await map.ListAsync(prefix, after, cancellationToken: stop);
-            foreach (var entry in page.Entries)
-                add(entry);
-            (version, after) = (version ?? page.Version, page.Next);
-        }
-        while (after is not null);
-
-        return version.Value;
     }
 
     private static async Task FollowAsync(IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> changes, bool json, LineWriter output)

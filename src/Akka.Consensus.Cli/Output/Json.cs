@@ -149,7 +149,7 @@ internal sealed record MapPutJson(string Key, bool Written, long Version);
 
 internal sealed record MapRemoveJson(string Key, bool Removed);
 
-/// <summary>A watch after Version reports whatever the list may lack.</summary>
+/// <summary>The keys as they were at Version. A watch after it reports every later change.</summary>
 internal sealed record MapListJson(int Count, long Version, IReadOnlyList<MapEntryJson> Entries);
 
 internal sealed record MapChangeJson(string Event, long Version, IReadOnlyList<MapEntryJson> Written, IReadOnlyList<string> Removed);

@@ -65,14 +65,27 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         MapLimits.CheckPrefix(prefix, nameof(prefix));
         MapLimits.CheckPrefix(after ?? "", nameof(after));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
-        return PageOf(await QueryAsync(Complete, ListOf(prefix, after, count), consistency, timeout, cancellationToken)
-            .ConfigureAwait(false));
+        var query = new MapQuery { Kind = MapQuery.Types.Kind.List, Key = prefix, AfterKey = after ?? "", Count = count };
+        var answer = await QueryAsync(Complete, query, consistency, timeout, cancellationToken).ConfigureAwait(false);
+        var entries = answer.Page.Entries;
+        return new([.. entries.Select(WholeList.EntryOf)], answer.Position, answer.Page.IsLast ? null : entries[^1].Key);
     }
 
-    /// <summary>Lists for a mirror. However many mirrors begin at the same time, they take no slots of ordinary reads.</summary>
-    public async Task<MapPage<ReadOnlyMemory<byte>>> ListForMirrorAsync(string prefix, string? after,
-        CancellationToken cancellationToken) =>
-        PageOf(await Watcher.AskInTurnAsync(ListOf(prefix, after, int.MaxValue), cancellationToken).ConfigureAwait(false));
+    /// <summary>Reads all keys with a prefix as they were at one version. Unlike a mirror, it does not outlast an outage.</summary>
+    public async Task<MapPage<ReadOnlyMemory<byte>>> ListWholeAsync(string prefix, CancellationToken cancellationToken)
+    {
+        MapLimits.CheckPrefix(prefix, nameof(prefix));
+        return await WholeList.TryReadAsync(prefix, query => QueryAsync(Complete, query, default, timeout: null, cancellationToken))
+            .ConfigureAwait(false) ?? throw new ConsensusUnavailableException(
+                $"The map '{Name}' changed faster than it could be listed. Try again, or list a longer prefix.");
+    }
+
+    /// <inheritdoc cref="Watcher.ListAndWatchAsync"/>
+    public IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> ListAndWatchAsync(string prefix, CancellationToken cancellationToken)
+    {
+        MapLimits.CheckPrefix(prefix, nameof(prefix));
+        return Watcher.ListAndWatchAsync(prefix, cancellationToken);
+    }
 
     public override IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null,
         Consistency consistency = default, CancellationToken cancellationToken = default)
@@ -88,11 +101,11 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         return Watch(new Topic(prefix, IsPrefix: true), after, consistency, cancellationToken);
     }
 
-    /// <summary>Reports a value that a mirror has ignored.</summary>
+    /// <summary>Reports a value that a mirror cannot read.</summary>
     public void LogUnreadable(string key, Exception failure)
     {
         if (_unreadable.TryPass("value that cannot be read", key, subjects: $"keys of the map '{Name}'"))
-            _machines.Session.Log.Warning("A mirror of the map '{0}' ignores the value of the key '{1}'. {2}", Name, key, failure.Message);
+            _machines.Session.Log.Warning("A mirror of the map '{0}' cannot read the key '{1}'. {2}", Name, key, failure.Message);
     }
 
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
@@ -184,13 +197,6 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         CancellationToken cancellationToken) => Parse(await AskAsync(
             () => target.QueryAsync(_machine, query.ToByteArray(), consistency, LimitOf(timeout), cancellationToken))
             .ConfigureAwait(false));
-
-    private static MapQuery ListOf(string prefix, string? after, int count) =>
-        new() { Kind = MapQuery.Types.Kind.List, Key = prefix, AfterKey = after ?? "", Count = count };
-
-    private static MapPage<ReadOnlyMemory<byte>> PageOf(MapAnswer answer) =>
-        new([.. answer.Page.Entries.Select(e => new MapEntry<ReadOnlyMemory<byte>>(e.Key, e.Value.Memory, e.Version))], answer.Position,
-            answer.Page.IsLast ? null : answer.Page.Entries[^1].Key);
 
     private static MapAnswer Parse(ReadOnlyMemory<byte> answer) => MapAnswer.Parser.ParseFrom(answer.Span);
 

@@ -20,46 +20,63 @@ internal sealed class Watcher
     /// <summary>Sends a query to the map. For the third and fourth parameter, see <see cref="Core.Query"/>.</summary>
     public delegate Task<MapAnswer> Ask(MapQuery query, Consistency consistency, long feed, bool mayWait, CancellationToken token);
 
-    public async IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> RunAsync(Topic topic, long? after, Consistency consistency,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> RunAsync(Topic topic, long? after, Consistency consistency,
+        CancellationToken cancellationToken) => FollowAsync(topic, after, consistency, lists: false, cancellationToken);
+
+    /// <summary>A watch whose reports <c>Started</c> and <c>Missed</c> have all keys with the prefix, as of their version.</summary>
+    public IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> ListAndWatchAsync(string prefix, CancellationToken cancellationToken) =>
+        FollowAsync(new Topic(prefix, IsPrefix: true), after: null, Consistency.Linearizable, lists: true, cancellationToken);
+
+    private async IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> FollowAsync(Topic topic, long? after, Consistency consistency,
+        bool lists, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var follower = _feeds.Follow(topic, consistency);
         var (present, epoch) = await follower.JoinAsync(cancellationToken).ConfigureAwait(false);
         var position = after ?? present;
+        MapAnswer? own = null;
         if (after is null)
-            yield return new(MapChangeKind.Started, position, [], []);
+            yield return await BeginAsync(MapChangeKind.Started).ConfigureAwait(false);
         while (true)
         {
-            var page = await follower.NextAsync(position, cancellationToken).ConfigureAwait(false);
-            var own = page is null ? await CatchUpAsync(topic, position, consistency, cancellationToken).ConfigureAwait(false) : null;
+            var page = await follower.NextAsync(position, cancellationToken).ConfigureAwait(false)
+                ?? await follower.CatchUpAsync(position, ReadOwnAsync, cancellationToken).ConfigureAwait(false);
             if (epoch != _client.Epoch())
             {
                 // The answer may still be the former group's.
                 (position, epoch) = await follower.JoinAsync(cancellationToken).ConfigureAwait(false);
-                yield return new(MapChangeKind.Missed, position, [], []);
+                yield return await BeginAsync(MapChangeKind.Missed).ConfigureAwait(false);
                 continue;
             }
 
-            page ??= PageOf(own!, position);
             if (page is null)
             {
                 position = own!.Position;
-                yield return new(MapChangeKind.Missed, position, [], []);
+                yield return await BeginAsync(MapChangeKind.Missed).ConfigureAwait(false);
                 continue;
             }
 
             foreach (var version in page.Changes.GroupBy(change => change.Position, change => change.Content))
                 yield return ChangeOf(version);
-            position = page.UpTo;
+            (position, own) = (page.UpTo, null);
+        }
+
+        async Task<FeedPage<long, Entry>?> ReadOwnAsync()
+        {
+            var query = new FeedQuery<long>(position, new Selection(topic), consistency, _client.OwnReads, MayWait: false);
+            own = await AskUntilAnsweredAsync(() => AskAsync(query, cancellationToken), cancellationToken).ConfigureAwait(false);
+            return PageOf(own, position);
+        }
+
+        async Task<MapChange<ReadOnlyMemory<byte>>> BeginAsync(MapChangeKind kind)
+        {
+            var all = lists ? await ListAsync(topic.Name, cancellationToken).ConfigureAwait(false) : null;
+            position = all?.Version ?? position;
+            return new(kind, position, all?.Entries ?? [], []);
         }
     }
 
-    /// <summary>Sends another query on behalf of a watch. It waits for its turn, and takes no slot of an ordinary read.</summary>
-    public Task<MapAnswer> AskInTurnAsync(MapQuery query, CancellationToken cancellationToken) => _client.InTurnAsync(
-        () => _ask(query, Consistency.Linearizable, _client.OwnReads, mayWait: false, cancellationToken), cancellationToken);
-
     private static MapChange<ReadOnlyMemory<byte>> ChangeOf(IGrouping<long, Entry> version) => new(MapChangeKind.Changed, version.Key,
-        [.. version.Where(e => !e.IsRemoved).Select(e => new MapEntry<ReadOnlyMemory<byte>>(e.Key, e.Value.Memory, e.Version))],
+        [.. version.Where(e => !e.IsRemoved).Select(WholeList.EntryOf)],
         [.. version.Where(e => e.IsRemoved).Select(e => e.Key)]);
 
     /// <summary>The changes in an answer; null if they are forgotten, or the map lacks the version.</summary>
@@ -67,15 +84,28 @@ internal sealed class Watcher
         ? null
         : new([.. page.Entries.Select(e => new Change<long, Entry>(e.Version, e.Key, Sizes.Of(e), e))], page.UpTo, page.IsLast);
 
-    /// <summary>Reads one page for a single watch, and repeats the query until it is answered.</summary>
-    private async Task<MapAnswer> CatchUpAsync(Topic topic, long after, Consistency consistency, CancellationToken cancellationToken)
+    private async Task<MapPage<ReadOnlyMemory<byte>>> ListAsync(string prefix, CancellationToken cancellationToken)
     {
-        var query = new FeedQuery<long>(after, new Selection(topic), consistency, _client.OwnReads, MayWait: false);
+        while (true)
+        {
+            var epoch = _client.Epoch();
+            var all = await WholeList.TryReadAsync(prefix, query => AskUntilAnsweredAsync(
+                () => _ask(query, Consistency.Linearizable, _client.OwnReads, mayWait: false, cancellationToken), cancellationToken))
+                .ConfigureAwait(false);
+            if (all is not null && epoch == _client.Epoch())
+                return all;
+            await _client.Runtime.DelayAsync(_client.Interval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Repeats a query of a single watch until it is answered. It waits for its turn, and takes no slot of a read.</summary>
+    private async Task<MapAnswer> AskUntilAnsweredAsync(Func<Task<MapAnswer>> ask, CancellationToken cancellationToken)
+    {
         while (true)
         {
             try
             {
-                return await _client.InTurnAsync(() => AskAsync(query, cancellationToken), cancellationToken).ConfigureAwait(false);
+                return await _client.InTurnAsync(ask, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception unanswered) when (unanswered is ConsensusUnavailableException or ConsensusOverloadedException)
             {

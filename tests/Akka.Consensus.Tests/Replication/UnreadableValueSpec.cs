@@ -52,47 +52,79 @@ public sealed class UnreadableValueSpec
         });
 
     [Fact]
-    public void A_mirror_should_report_a_key_and_keep_its_last_readable_value() => ConsensusSimulation.Run(Options, async sim =>
-    {
-        var (raw, reported, shown) = (sim.Process("writer").Map("services"), new List<string>(), "");
-        await raw.PutAsync("listed", "x"u8.ToArray());
-        await raw.PutAsync("watched", "1"u8.ToArray());
-        sim.Process("mirror").Run(async process =>
+    public void A_running_mirror_should_keep_the_last_readable_value_and_a_new_one_should_throw() =>
+        ConsensusSimulation.Run(Options, async sim =>
         {
-            var map = new TypedMap<int>(process.Map("services")) { OnUnreadableValue = (key, _) => reported.Add(key) };
-            await foreach (var all in map.MirrorAsync(""))
-                shown = string.Join(' ', all);
+            var (raw, reported) = (sim.Process("p").Map("services"), new List<string>());
+            var map = new TypedMap<int>(raw) { OnUnreadableValue = (key, _) => reported.Add(key) };
+            await map.TransactAsync([], [("a", 1), ("b", 2)]);
+            await using var running = map.MirrorAsync("").GetAsyncEnumerator();
+            await running.MoveNextAsync();
+
+            await raw.PutAsync("a", "x"u8.ToArray());
+            await running.MoveNextAsync();
+            await using var later = map.MirrorAsync("").GetAsyncEnumerator();
+            await later.MoveNextAsync();
+
+            var all = later.Current;
+            Assert.Equal(("[a, 1] [b, 2]", "a a"), (string.Join(' ', running.Current), string.Join(' ', reported)));
+            Assert.Equal((2, true, "a b", 2), (all.Count, all.ContainsKey("a"), string.Join(' ', all.Keys), all["b"]));
+            Func<object>[] reads = [() => all["a"], () => all.GetValueOrDefault("a"), () => all.Values.Sum(), () => all.ToList()];
+            Assert.All(reads, read => Assert.Equal("a", Assert.Throws<JsonException>(read).Data["Key"]));
+            await map.PutAsync("a", 3);
+            await later.MoveNextAsync();
+            Assert.Equal("[a, 3] [b, 2]", string.Join(' ', later.Current));
         });
-        await sim.UntilAsync("the readable key is shown", () => shown == "[watched, 1]");
 
-        await raw.TransactAsync([], [new KeyValue("watched", "x"u8.ToArray()), new KeyValue("other", "2"u8.ToArray())]);
-        await sim.UntilAsync("the former value stays", () => shown == "[other, 2] [watched, 1]");
-        await raw.PutAsync("listed", "3"u8.ToArray());
-        await sim.UntilAsync("the corrected value is shown", () => shown == "[listed, 3] [other, 2] [watched, 1]");
+    [Fact]
+    public void A_former_value_should_not_show_half_of_a_transaction() => ConsensusSimulation.Run(Options, async sim =>
+    {
+        var raw = sim.Process("p").Map("services");
+        await raw.PutAsync("a", "1"u8.ToArray());
+        await using var mirror = new TypedMap<int>(raw) { OnUnreadableValue = (_, _) => { } }.MirrorAsync("").GetAsyncEnumerator();
+        await mirror.MoveNextAsync();
 
-        Assert.Equal(["listed", "watched"], reported);
+        await raw.TransactAsync([], [new KeyValue("a", "x"u8.ToArray()), new KeyValue("b", "2"u8.ToArray())]);
+        await mirror.MoveNextAsync();
+
+        Assert.Equal(2, mirror.Current["b"]);
+        Assert.Throws<JsonException>(() => mirror.Current["a"]);
     });
 
     [Fact]
-    public void A_mirror_that_lists_again_should_keep_the_last_readable_value() => ConsensusSimulation.Run(Options, async sim =>
-    {
-        var (raw, reported) = (sim.Process("writer").Map("services"), new List<string>());
-        await raw.TransactAsync([], [new KeyValue("flag/a", "1"u8.ToArray()), new KeyValue("flag/b", "2"u8.ToArray())]);
-        var map = new TypedMap<int>(raw) { OnUnreadableValue = (key, _) => reported.Add(key) };
-        await using var mirror = map.MirrorAsync("flag/").GetAsyncEnumerator();
-        await mirror.MoveNextAsync();
-
-        // The mirror is not read meanwhile, and the map forgets these changes.
-        for (var i = 0; i < 300; i++)
+    public void A_mirror_that_lists_again_should_keep_only_a_value_that_is_still_the_last_readable_one() =>
+        ConsensusSimulation.Run(Options, async sim =>
         {
-            await raw.PutAsync("flag/large", Encoding.UTF8.GetBytes("3".PadRight(16_000)));
-            if (i == 20)
-                await raw.TransactWithRemovalsAsync([], [new KeyValue("flag/a", "on"u8.ToArray())], ["flag/b"]);
-        }
-
-        while (reported.Count == 0)
+            var (raw, process) = (sim.Process("writer").Map("services"), sim.Process("mirror"));
+            await new TypedMap<int>(raw).TransactAsync([], [("flag/a", 1), ("flag/b", 2)]);
+            await using var mirror = new TypedMap<int>(process.Map("services")) { OnUnreadableValue = (_, _) => { } }
+                .MirrorAsync("flag/").GetAsyncEnumerator();
             await mirror.MoveNextAsync();
-        Assert.Equal(("[flag/a, 1] [flag/large, 3]", "flag/a"), (string.Join(' ', mirror.Current), Assert.Single(reported)));
+            await raw.PutAsync("flag/a", "on"u8.ToArray());
+            await mirror.MoveNextAsync();
+
+            // The map forgets these changes. Other mirrors have seen the value 3.
+            process.Pause();
+            await raw.PutAsync("flag/b", "2"u8.ToArray());
+            await raw.PutAsync("flag/b", "3"u8.ToArray());
+            await raw.PutAsync("flag/b", "on"u8.ToArray());
+            await Task.WhenAll(Enumerable.Range(0, 300).Select(_ => raw.PutAsync("other", new byte[16_000])));
+            process.Resume();
+            await sim.AdvanceAsync(TimeSpan.FromSeconds(2));
+            await mirror.MoveNextAsync();
+
+            Assert.Equal(1, mirror.Current["flag/a"]);
+            Assert.Throws<JsonException>(() => mirror.Current["flag/b"]);
+        });
+
+    [Fact]
+    public void A_mirror_should_end_with_the_exception_of_its_callback() => ConsensusSimulation.Run(Options, async sim =>
+    {
+        var raw = sim.Process("p").Map("services");
+        await raw.PutAsync("a", default);
+        var map = new TypedMap<int>(raw) { OnUnreadableValue = (_, _) => throw new FormatException() };
+
+        await Assert.ThrowsAsync<FormatException>(() => FirstAsync(map.MirrorAsync("")));
     });
 
     [Fact]
@@ -102,11 +134,11 @@ public sealed class UnreadableValueSpec
         var lines = new RecordedLog(cluster.System(0)).Warnings;
         await cluster[0].TransactAsync([], [.. Enumerable.Range(0, 50).Select(i => new KeyValue($"host-{i}", default))], Patience);
 
-        Assert.Empty(await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync("")));
-        Assert.Empty(await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync("")));
+        Assert.Equal(50, (await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync(""))).Count);
+        Assert.Equal(50, (await FirstAsync(new TypedMap<string>(cluster[0]).MirrorAsync(""))).Count);
 
-        Assert.Single(lines, line => line.Contains("'accounts' ignores the value of the key 'host-0'", StringComparison.Ordinal));
-        Assert.InRange(lines.Count(line => line.Contains("ignores the value", StringComparison.Ordinal)), 2, 25);
+        Assert.Single(lines, line => line.Contains("'accounts' cannot read the key 'host-0'", StringComparison.Ordinal));
+        Assert.InRange(lines.Count(line => line.Contains("cannot read the key", StringComparison.Ordinal)), 2, 25);
     }
 
     private static async Task<T> FirstAsync<T>(IAsyncEnumerable<T> reports)
