@@ -13,12 +13,7 @@ internal sealed class Life : ClientRuntime
     // Time must pass in a loop that only yields.
     private const long StepTime = 10;
 
-    // A worker of the pool learns whose code it runs only when that code's context is restored.
-    private static readonly AsyncLocal<Life> Owner = new(change =>
-    {
-        if (change.CurrentValue is { Run.Thread: { IsLent: true, IsCurrent: true } } life)
-            SynchronizationContext.SetSynchronizationContext(life._context);
-    });
+    private static readonly AsyncLocal<Life> Owner = new();
 
     private readonly SimulationRun _run;
     private readonly SynchronizationContext _context;

@@ -86,7 +86,7 @@ internal sealed class SimulationRun
     public Life Test => _test ??= new AppProcess(this, "test", new Clock(0, 0)).Life;
 
     /// <summary>Whose code runs now; null between two steps.</summary>
-    public Life? Current { get => Thread.IsLent ? Life.Flowing ?? field : field; set; }
+    public Life? Current { get; set; }
 
     /// <summary>How many locks were lost.</summary>
     public int Losses { get; set; }

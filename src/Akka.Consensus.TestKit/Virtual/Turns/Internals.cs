@@ -9,10 +9,13 @@ internal static class Internals
     private const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     /// <summary>A type of the namespace System.Threading.</summary>
-    public static Type Threading(string name) => OfRuntime("System.Threading", name);
+    public static Type Threading(string name) => Find(typeof(ThreadPool), name);
 
     /// <summary>A type of the namespace System.Runtime.CompilerServices.</summary>
-    public static Type CompilerServices(string name) => OfRuntime("System.Runtime.CompilerServices", name);
+    public static Type CompilerServices(string name) => Find(typeof(System.Runtime.CompilerServices.RuntimeHelpers), name);
+
+    /// <summary>A type of the namespace System.Threading.Channels.</summary>
+    public static Type Channels(string name) => Find(typeof(System.Threading.Channels.Channel), name);
 
     public static FieldInfo Field(this Type type, string name) =>
         type.GetField(name, Any) ?? throw new MissingMemberException(type.Name, name);
@@ -37,6 +40,6 @@ internal static class Internals
         }
     }
 
-    private static Type OfRuntime(string space, string name) =>
-        typeof(ThreadPool).Assembly.GetType($"{space}.{name}") ?? throw new MissingMemberException(space, name);
+    private static Type Find(Type sibling, string name) =>
+        sibling.Assembly.GetType($"{sibling.Namespace}.{name}") ?? throw new MissingMemberException(sibling.Namespace, name);
 }

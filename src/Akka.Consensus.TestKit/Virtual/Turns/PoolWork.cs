@@ -1,137 +1,81 @@
 namespace Akka.Consensus.TestKit.Virtual;
 
-/// <summary>Takes control of the work that simulated code queues to the thread pool. Work of other threads is left alone.</summary>
+/// <summary>Takes the work that simulated code queues to the thread pool. Work of other threads is left alone. Thread-safe.</summary>
 /// <remarks>
-/// Most items go to the <see cref="PrivateQueue"/>, and become ordinary steps that a pause delays and a crash drops. A few, such as the
-/// continuations of channels, go to the pool's global queue, and cannot be taken back. The worker that dequeues one waits until the
-/// present step has ended, and the simulation then waits until the item has returned. So exactly one thread runs, and no worker is held
-/// for longer than a step. One of the first two of these items runs next, so it never needs a worker that a later one holds.
+/// Each item becomes an ordinary step, which a pause delays and a crash drops. No worker of the pool ever runs one. Most items go to the
+/// <see cref="PrivateQueue"/>, and a few, such as the continuations of channels, to the <see cref="GlobalQueue"/>. The runtime does not
+/// report to which, so the global queue is held for each item, at most until the end of the step.
 /// </remarks>
-internal sealed class PoolWork(SimulationThread thread, PrivateQueue queue)
+/// <param name="thread">The calling thread.</param>
+internal sealed class PoolWork(SimulationThread thread)
 {
-    // Those of all simulations that no worker has dequeued yet.
-    private static readonly List<Ticket> Issued = [];
+    private readonly Lock _gate = new();
+    private readonly GlobalQueue _global = new();
+    private readonly Queue<object> _taken = new();
 
-    [ThreadStatic]
-    private static (Ticket Ticket, Action End)? _turn;
+    // The hash code of the item for which the global queue is held.
+    private long? _expected;
 
-    private readonly List<Ticket> _global = [];
-    private readonly Queue<object> _local = new();
-    private Ticket? _latest;
+    public WorkContexts Contexts { get; } = new();
 
-    public PrivateQueue Queue => queue;
+    public PrivateQueue Queue { get; } = new();
 
-    /// <summary>How many items of the global queue wait for a turn.</summary>
-    public int Waiting => _global.Count;
-
-    /// <summary>The calling thread is about to queue or to run an item. Ends its turn if that is the item behind its turn.</summary>
-    public static void EndTurnAt(long item)
-    {
-        if (_turn is not var (ticket, end) || ticket.GetHashCode() != item)
-            return;
-        _turn = null;
-        end();
-    }
-
-    /// <summary>A worker is about to run an item. If it is a simulation's, this returns when the worker has the turn.</summary>
-    public static void Dequeued(long item)
-    {
-        Ticket? ticket;
-        lock (Issued)
-        {
-            if ((ticket = Issued.Find(issued => issued.Item == item)) is null)
-                return;
-            Issued.Remove(ticket);
-        }
-
-        // The pool makes up for a worker that waits for a task.
-        if (ticket.Granted.Task.Result)
-            ticket.Owner.BeginTurn(ticket);
-    }
-
-    /// <summary>Simulated code is about to queue an item. The runtime reports only its hash code, and not to which queue.</summary>
+    /// <summary>Simulated code is about to queue the item with this hash code.</summary>
     public void Queuing(long item)
     {
-        SortLatest();
-        queue.Mark();
-        lock (Issued)
-            Issued.Add(_latest = new Ticket(this, item));
-    }
-
-    /// <summary>The next item that the simulation must run itself; null if there is none.</summary>
-    public object? TakeLocal()
-    {
-        SortLatest();
-        return _local.TryDequeue(out var item) ? item : null;
-    }
-
-    /// <summary>Gives the turn to the next item of the global queue, and waits for its end. False if there is none.</summary>
-    /// <param name="overtakes">Whether the second item goes first.</param>
-    public bool RunGlobal(bool overtakes)
-    {
-        SortLatest();
-        if (_global.ElementAtOrDefault(overtakes ? 1 : 0) is not { } ticket)
-            return false;
-        _global.Remove(ticket);
-        thread.Leave();
-        ticket.Granted.SetResult(true);
-        ticket.Ended.Task.Wait();
-        thread.Enter();
-        return true;
-    }
-
-    /// <summary>The simulation is over. No worker waits for it any more.</summary>
-    public void Release()
-    {
-        SortLatest();
-        _global.ForEach(Withdraw);
-    }
-
-    private static void Withdraw(Ticket ticket)
-    {
-        lock (Issued)
-            Issued.Remove(ticket);
-        ticket.Granted.SetResult(false);
-    }
-
-    private void SortLatest()
-    {
-        if (_latest is not { } ticket)
-            return;
-        _latest = null;
-        if (queue.WasPushed)
-            Withdraw(ticket);
-        else
-            _global.Add(ticket);
-        if (queue.Pop() is { } item)
-            _local.Enqueue(item);
-    }
-
-    private void BeginTurn(Ticket ticket)
-    {
-        var giveBack = queue.Lend(next: ticket);
-        thread.Enter();
-        _turn = (ticket, End);
-
-        void End()
+        lock (_gate)
         {
-            thread.Leave();
-            giveBack();
-            ticket.Ended.SetResult();
+            Collect();
+            Queue.Mark();
+            _global.Hold();
+            _expected = item;
         }
     }
 
-    /// <summary>The claim of one item to a turn. The runtime does not report the end of an item, so this is queued behind it.</summary>
-    private sealed class Ticket(PoolWork owner, long item) : IThreadPoolWorkItem
+    /// <summary>The next item that the simulation must run; null if there is none. Only for the simulation's thread.</summary>
+    public object? Take()
     {
-        public PoolWork Owner => owner;
+        lock (_gate)
+        {
+            Collect();
+            return _taken.TryDequeue(out var item) ? item : null;
+        }
+    }
 
-        public long Item => item;
+    /// <summary>Releases the global queue if the expected item has arrived. Another thread calls this while a step lasts.</summary>
+    public void TryRelease()
+    {
+        lock (_gate)
+        {
+            if (_expected is not { } expected)
+                return;
+            if (!Queue.WasPushed)
+            {
+                if (_global.Take(expected) is not { } item)
+                    return;
+                _taken.Enqueue(item);
+            }
 
-        public TaskCompletionSource<bool> Granted { get; } = new();
+            Release();
+        }
+    }
 
-        public TaskCompletionSource Ended { get; } = new();
+    private void Collect()
+    {
+        TryRelease();
+        if (_expected is not null)
+        {
+            Release();
+            thread.Escape("work was queued to a part of the thread pool that is reserved for real timers and I/O");
+        }
 
-        public void Execute() => EndTurnAt(GetHashCode());
+        if (Queue.Pop() is { } item)
+            _taken.Enqueue(item);
+    }
+
+    private void Release()
+    {
+        _global.Release();
+        _expected = null;
     }
 }

@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>
@@ -10,15 +8,8 @@ internal sealed class PrivateQueue
 {
     private static readonly object Marker = new();
 
-    private readonly FieldInfo _threadLocals = Internals.Threading("ThreadPoolWorkQueueThreadLocals").Field("threadLocals");
-    private readonly MethodInfo _list = Internals.Threading("ThreadPoolWorkQueue+WorkStealingQueueList").Method("Add");
-    private readonly MethodInfo _unlist = Internals.Threading("ThreadPoolWorkQueue+WorkStealingQueueList").Method("Remove");
-    private readonly WorkContexts _contexts = new();
-    private readonly FieldInfo _queueOf;
-    private readonly MethodInfo _push;
     private readonly Func<object?> _pop;
     private readonly Action<object, Thread?> _execute;
-    private readonly object _locals;
     private readonly object?[] _slots;
 
     /// <summary>Becomes the local queue of the calling thread.</summary>
@@ -26,14 +17,13 @@ internal sealed class PrivateQueue
     {
         var pool = typeof(ThreadPool).Field("s_workQueue").GetValue(null)!;
         _execute = pool.GetType().Method("DispatchWorkItem").CreateDelegate<Action<object, Thread?>>();
-        _queueOf = _threadLocals.FieldType.Field("workStealingQueue");
-        _locals = Activator.CreateInstance(_threadLocals.FieldType, pool)!;
-        var queue = _queueOf.GetValue(_locals)!;
-        _push = queue.GetType().Method("LocalPush");
+        var threadLocals = Internals.Threading("ThreadPoolWorkQueueThreadLocals").Field("threadLocals");
+        var locals = Activator.CreateInstance(threadLocals.FieldType, pool)!;
+        var queue = threadLocals.FieldType.Field("workStealingQueue").GetValue(locals)!;
         _pop = queue.GetType().Method("LocalPop").CreateDelegate<Func<object?>>(queue);
         _slots = (object?[])queue.GetType().Field("m_array").GetValue(queue)!;
-        _unlist.Invoke(null, [queue]);
-        _threadLocals.SetValue(null, _locals);
+        Internals.Threading("ThreadPoolWorkQueue+WorkStealingQueueList").Method("Remove").Invoke(null, [queue]);
+        threadLocals.SetValue(null, locals);
     }
 
     /// <summary>Whether an item was pushed since <see cref="Mark"/>. <c>Task.Wait</c> may have taken it back, to run it inline.</summary>
@@ -46,24 +36,4 @@ internal sealed class PrivateQueue
 
     /// <summary>Runs an item on the calling thread.</summary>
     public void Execute(object item) => _execute(item, null);
-
-    /// <summary>The context in which an item continues; null if it is unknown.</summary>
-    public ExecutionContext? ContextOf(object item) => _contexts.Of(item);
-
-    /// <summary>Becomes the local queue of the calling worker, for the item that it has just dequeued.</summary>
-    /// <param name="next">The item that this worker, and no other, dequeues after the present one has returned.</param>
-    /// <returns>Undoes this. Call it on the same thread.</returns>
-    public Action Lend(IThreadPoolWorkItem next)
-    {
-        var own = _threadLocals.GetValue(null);
-        var queue = _queueOf.GetValue(own);
-        _unlist.Invoke(null, [queue]);
-        _push.Invoke(queue, [next]);
-        _threadLocals.SetValue(null, _locals);
-        return () =>
-        {
-            _threadLocals.SetValue(null, own);
-            _list.Invoke(null, [queue]);
-        };
-    }
 }

@@ -6,7 +6,6 @@ namespace Akka.Consensus.TestKit.Virtual;
 internal sealed class QueuedWork(SimulationRun run)
 {
     private readonly List<(Life Life, object? Name, Action Run)> _mailboxes = [];
-    private readonly Action<Exception> _fail = run.Fail;
     private Prng? _order;
     private long _orderAt = -1;
 
@@ -25,22 +24,22 @@ internal sealed class QueuedWork(SimulationRun run)
     /// <summary>Call this after each step.</summary>
     public void Schedule()
     {
-        do
-        {
-            run.Thread.Timeouts?.Disarm();
-            while (run.Thread.Timeouts?.Disarmed.TryDequeue(out var timeout) == true)
-                (run.Current ?? run.Test).SetDeadline(timeout.Delay, timeout.Fire, isCancelled: () => false);
-            while (run.Thread.Pool?.TakeLocal() is { } item)
-                Schedule(run.Thread.Pool.Queue, item);
-            if (_mailboxes.Count > 0)
-                ScheduleMailboxes();
-        }
-        while (run.Thread.RunGlobal(overtakes: run.Thread.Pool?.Waiting > 1 && Order().Percent(50), _fail));
+        run.Thread.Timeouts?.Disarm();
+        while (run.Thread.Timeouts?.Disarmed.TryDequeue(out var timeout) == true)
+            (run.Current ?? run.Test).SetDeadline(timeout.Delay, timeout.Fire, isCancelled: () => false);
+        while (run.Thread.Pool?.Take() is { } item)
+            Schedule(run.Thread.Pool, item);
+        if (_mailboxes.Count > 0)
+            ScheduleMailboxes();
     }
 
     /// <summary>A continuation belongs to the process that awaits, which may not be the one that has completed the task.</summary>
-    private void Schedule(PrivateQueue queue, object item) =>
-        (Life.Of(queue.ContextOf(item)) ?? run.Current ?? run.Test).Enqueue(() => queue.Execute(item), NextDelay(), isApplication: true);
+    private void Schedule(PoolWork pool, object item)
+    {
+        // After AsTask, a channel's item only completes that task. A fault of the writer must not keep it from the reader.
+        var owner = Life.Of(pool.Contexts.Of(item)) ?? (pool.Contexts.IsOfChannel(item) ? null : run.Current) ?? run.Test;
+        owner.Enqueue(() => pool.Queue.Execute(item), NextDelay(), isApplication: true);
+    }
 
     /// <summary>Akka visits children in the order of their hash codes, which differ between processes.</summary>
     private void ScheduleMailboxes()

@@ -69,9 +69,6 @@ internal sealed class RuntimeEvents : EventListener
             case "ThreadPoolEnqueueWork" when eventData.Payload is [long item]:
                 Queuing(item);
                 break;
-            case "ThreadPoolDequeueWork" when eventData.Payload is [long item]:
-                PoolWork.Dequeued(item);
-                break;
             case "ThreadTransferSend" when SimulationThread.Current is { } thread && eventData.Payload is [long timer, ..]:
                 StartingTimer(thread, timer);
                 break;
@@ -84,9 +81,6 @@ internal sealed class RuntimeEvents : EventListener
     private static void Queuing(long item)
     {
         _hasQueued = true;
-
-        // A worker that retires passes its local items on.
-        PoolWork.EndTurnAt(item);
         if (SimulationThread.Current is { Pool: { } pool })
             pool.Queuing(item);
         else

@@ -5,8 +5,7 @@ namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>
 /// The one thread on which all processes of a simulation take turns. It is a new one, so that it has neither the context nor the task
-/// scheduler of a test framework, and so that its caller can notice that it is blocked. It lends its turn to workers of the thread
-/// pool: see <see cref="PoolWork"/>.
+/// scheduler of a test framework, and so that its caller can notice that it is blocked.
 /// </summary>
 internal sealed class SimulationThread
 {
@@ -20,15 +19,10 @@ internal sealed class SimulationThread
     private static readonly ThreadLocal<Random>? AkkasRandom =
         Internals.Optional(() => (ThreadLocal<Random>)typeof(Util.ThreadLocalRandom).Field("_rng").GetValue(null)!);
 
-    private static bool _handlesWorkers;
-
     [ThreadStatic]
     private static SimulationThread? _current;
 
     private readonly TaskCompletionSource<string> _blockedAt = new();
-    private volatile Thread? _holder;
-    private Exception? _unhandled;
-    private Random _otherRandom = new();
     private string? _escape;
     private long _steps;
 
@@ -36,8 +30,6 @@ internal sealed class SimulationThread
     {
         if (thrown.Exception is ThreadInterruptedException)
             _current?._blockedAt.TrySetResult(RuntimeEvents.Where());
-        if (_current is { IsLent: true } && !_handlesWorkers)
-            HandleWorkers();
     };
 
     /// <summary>The simulation whose turn the calling thread has; null if there is none.</summary>
@@ -45,42 +37,14 @@ internal sealed class SimulationThread
 
     public bool IsCurrent => _current == this;
 
-    /// <summary>Whether a worker of the thread pool has the turn.</summary>
-    public bool IsLent { get; private set; }
-
     /// <summary>Null on a runtime whose thread pool is built differently.</summary>
     public PoolWork? Pool { get; private set; }
 
     /// <summary>Null on a runtime whose timers are built differently.</summary>
     public AkkaTimeouts? Timeouts { get; } = Internals.Optional(() => new AkkaTimeouts());
 
-    /// <summary>Seeds Akka's random numbers. They follow the turn from thread to thread.</summary>
+    /// <summary>Seeds Akka's random numbers on the calling thread.</summary>
     public static void Seed(int seed) => AkkasRandom?.Value = new Random(seed);
-
-    /// <summary>The calling thread takes the turn.</summary>
-    public void Enter()
-    {
-        (_current, _holder, IsLent) = (this, Thread.CurrentThread, Thread.CurrentThread.IsThreadPoolThread);
-        SwapRandom();
-    }
-
-    /// <summary>The calling thread gives up the turn.</summary>
-    public void Leave()
-    {
-        Timeouts?.Disarm();
-        SwapRandom();
-        (_current, _holder) = (null, null);
-    }
-
-    /// <summary>Runs the next item of the pool's global queue, and reports its exception. False if there is none.</summary>
-    public bool RunGlobal(bool overtakes, Action<Exception> failed)
-    {
-        if (Pool?.RunGlobal(overtakes) != true)
-            return false;
-        if (Interlocked.Exchange(ref _unhandled, null) is { } thrown)
-            failed(thrown);
-        return Volatile.Read(ref _escape) is null;
-    }
 
     /// <summary>Whether the caller has the turn. If not, that is an escape, and the caller must touch nothing.</summary>
     public bool Admits()
@@ -111,17 +75,18 @@ internal sealed class SimulationThread
         // The caller may be a worker of the pool, which makes up only for one that waits for a task.
         for (var (seen, waiting, busy) = (0L, 0, 0); !ended.Task.Wait(CheckInterval);)
         {
+            Pool?.TryRelease();
             var steps = Volatile.Read(ref _steps);
             var isStuck = steps > 0 && steps == seen && !Debugger.IsAttached;
-            var waits = isStuck && _holder?.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin) == true;
+            var waits = isStuck && thread.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin);
             (seen, waiting, busy) = (steps, waits ? waiting + 1 : 0, isStuck ? busy + 1 : 0);
             if (waiting < ChecksToBlocked && busy < ChecksToEndless)
                 continue;
             Escape("code blocks the only thread, as Wait, Result, Thread.Sleep and a loop that lets no time pass do");
 
-            // Workers and timers of other tests may be waiting for this step to end.
+            // Timers of other tests may be waiting for this step to end.
             if (waits)
-                _holder?.Interrupt();
+                thread.Interrupt();
             var isLocated = waits && _blockedAt.Task.Wait(ChecksToEndless * CheckInterval);
             throw new NotReplayableException(_escape + (isLocated ? _blockedAt.Task.Result : ""));
         }
@@ -131,26 +96,6 @@ internal sealed class SimulationThread
 
     /// <summary>Code has left the simulation's control. The first reason counts.</summary>
     public void Escape(string reason) => Interlocked.CompareExchange(ref _escape, reason, null);
-
-    /// <summary>An exception that leaves a worker would end the test runner. A process has only one handler, so it is set late.</summary>
-    private static void HandleWorkers()
-    {
-        _handlesWorkers = true;
-        try
-        {
-            ExceptionHandling.SetUnhandledExceptionHandler(thrown => (_current?._unhandled = thrown) is not null);
-        }
-        catch (InvalidOperationException)
-        {
-            // The application's own handler decides.
-        }
-    }
-
-    private void SwapRandom()
-    {
-        if (AkkasRandom is not null)
-            (AkkasRandom.Value, _otherRandom) = (_otherRandom, AkkasRandom.Value!);
-    }
 
     private ExceptionDispatchInfo? TryRun(Action action)
     {
@@ -167,8 +112,8 @@ internal sealed class SimulationThread
 
     private void RunWithTurn(Action action)
     {
-        Pool = Internals.Optional(() => new PoolWork(this, new PrivateQueue()));
-        Enter();
+        Pool = Internals.Optional(() => new PoolWork(this));
+        _current = this;
         try
         {
             // The context flows to a thread that the code starts, and this is called there.
@@ -177,8 +122,10 @@ internal sealed class SimulationThread
         }
         finally
         {
-            Leave();
-            Pool?.Release();
+            // Neither a queue of timers nor that of the pool may stay held.
+            Timeouts?.Disarm();
+            _current = null;
+            Pool?.Take();
         }
     }
 }

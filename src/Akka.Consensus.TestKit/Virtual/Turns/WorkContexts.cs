@@ -14,10 +14,16 @@ internal sealed class WorkContexts
     private readonly FieldInfo _awaiting = Internals.CompilerServices("RuntimeAsyncTaskContinuation").Field("RuntimeAsyncTask");
     private readonly FieldInfo _caller = Internals.CompilerServices("Continuation").Field("Next");
     private readonly MethodInfo _tryGetContext = Internals.CompilerServices("Continuation").Method("TryGetExecutionContext");
+    private readonly FieldInfo _waiter = Internals.Channels("AsyncOperation").Field("_continuationState");
+
+    /// <summary>Whether an item ends a wait for a channel.</summary>
+    public bool IsOfChannel(object item) => _waiter.DeclaringType!.IsInstanceOfType(item);
 
     /// <summary>Null if the context is unknown.</summary>
     public ExecutionContext? Of(object item)
     {
+        if (IsOfChannel(item))
+            return _waiter.GetValue(item) is { } waiter ? Of(waiter) : null;
         if ((_awaiting.DeclaringType!.IsInstanceOfType(item) ? _awaiting.GetValue(item) : item) is not Task task)
             return null;
         var state = _state.GetValue(task);
