@@ -108,7 +108,7 @@ internal static class MapKeyCommands
         return command;
     }
 
-    private static async Task<int> GetAsync(IReplicatedMap map, string key, bool json, CancellationToken stop)
+    private static async Task<int> GetAsync(PaxosMap map, string key, bool json, CancellationToken stop)
     {
         var (value, version) = await map.GetAsync(key, cancellationToken: stop);
         var found = version == 0 ? new MapEntryJson(key, 0, null, null) : JsonOf(new(key, value, version));
@@ -119,7 +119,7 @@ internal static class MapKeyCommands
         return Exit(version > 0 ? null : Differs(key, 0), json);
     }
 
-    private static async Task<int> PutAsync(IReplicatedMap map, string key, byte[] value, long? expected, bool json, CancellationToken stop)
+    private static async Task<int> PutAsync(PaxosMap map, string key, byte[] value, long? expected, bool json, CancellationToken stop)
     {
         var result = expected is { } version
             ? await map.CompareAndSetAsync(key, value, version, cancellationToken: stop)
@@ -131,7 +131,7 @@ internal static class MapKeyCommands
         return Exit(result.IsWritten ? null : Differs(key, result.Version), json);
     }
 
-    private static async Task<int> RemoveAsync(IReplicatedMap map, string key, long? expected, bool json, CancellationToken stop)
+    private static async Task<int> RemoveAsync(PaxosMap map, string key, long? expected, bool json, CancellationToken stop)
     {
         string? failure;
         if (expected is not { } version)
