@@ -23,6 +23,7 @@ public sealed class ConsensusSimulation
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Longest = TimeSpan.FromHours(6);
+    private static readonly TimeSpan LongestSkip = TimeSpan.FromDays(3653);
 
     private readonly SimulationRun _run;
     private readonly Nemesis _nemesis;
@@ -75,8 +76,20 @@ public sealed class ConsensusSimulation
     /// <summary>Something outside the processes, such as a database. The timeline shows its calls under this name.</summary>
     public SimulatedResource Resource(string name) => new(_run, _nemesis, name ?? throw new ArgumentNullException(nameof(name)));
 
-    /// <summary>Lets time pass, at most six hours.</summary>
+    /// <summary>Lets time pass, at most six hours. For longer times, see <see cref="SkipAsync"/>.</summary>
     public Task AdvanceAsync(TimeSpan time) => _run.WaitAsync(() => false, Microseconds(time));
+
+    /// <summary>
+    /// Lets up to ten years pass, and skips the time in which the processes only wait for their timers and schedules. Each timer fires at
+    /// its own time. The run fails after a million timers, or six hours that are not idle.
+    /// </summary>
+    /// <remarks>Skipped time does not count for the group: for sessions, lock delays, <c>MaxHold</c>, and the timeouts of calls.</remarks>
+    public Task SkipAsync(TimeSpan time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(time, LongestSkip);
+        return _run.SkipAsync(time.Ticks / TimeSpan.TicksPerMicrosecond, Microseconds(Longest));
+    }
 
     /// <summary>Lets time pass until a condition holds. The run fails if it does not within the time, two minutes by default.</summary>
     /// <param name="name">What is awaited, for the message.</param>

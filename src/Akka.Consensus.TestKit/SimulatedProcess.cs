@@ -44,6 +44,11 @@ public sealed class SimulatedProcess
     /// <summary>Its clock and timers. Pass it to every delay and timeout of the code under test.</summary>
     public TimeProvider Time => Life.Time;
 
+    /// <summary>
+    /// How far its date and time are ahead of the test's, also after a restart. A negative value sets it back. Timers are not affected.
+    /// </summary>
+    public TimeSpan ClockOffset { get => _process.ClockOffset; set => _process.ClockOffset = value; }
+
     /// <summary>Cancelled by <see cref="StopAsync"/>.</summary>
     public CancellationToken Stopping => Life.Stopping.Token;
 
@@ -125,6 +130,7 @@ public sealed class SimulatedProcess
     public async Task StopAsync()
     {
         var life = Life;
+        _run.Idle.ExpectRecovery();
         life.Enqueue(life.Stopping.Cancel);
         await _run.UntilAsync($"{Name} stops", () => life.IsOver || life.Running == 0, Patience).ConfigureAwait(false);
         if (life.Actors.IsValueCreated)

@@ -42,7 +42,9 @@ public sealed class SimulatedResource
             _nemesis.OnCall(caller.Process);
         caller.Enqueue(() =>
         {
-            _run.World.Schedule.After(Leg() + caller.Process.NextCallDelay, Arrive);
+            var delay = Leg() + caller.Process.NextCallDelay;
+            _run.Idle.Expect(delay);
+            _run.World.Schedule.After(delay, Arrive);
             caller.Process.NextCallDelay = 0;
         }, Leg());
         return result.Task;

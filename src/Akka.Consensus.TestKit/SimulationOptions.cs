@@ -9,6 +9,9 @@ public sealed record SimulationOptions
     /// <summary>Settings as in an application, such as <c>akka.consensus.client.session-ttl</c> and state machines.</summary>
     public string Hocon { get; init; } = "";
 
+    /// <summary>The date and time at which the voters start. The default is 1 January 2030, 00:00 UTC.</summary>
+    public DateTimeOffset StartTime { get; init; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     /// <summary>Lets our own tests run a mutant.</summary>
     internal Actors.VoterParts? Parts { get; init; }
 

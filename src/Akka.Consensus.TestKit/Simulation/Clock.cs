@@ -10,8 +10,8 @@ internal sealed class Clock(long origin, long drift)
     /// <summary>How much faster than real time it runs, in parts per million.</summary>
     public long Drift => drift;
 
-    public TimeSpan At(long real) => new((origin + real + real * drift / Million) * TimeSpan.TicksPerMicrosecond);
+    public TimeSpan At(long real) => new((origin + real + (long)(real * (Int128)drift / Million)) * TimeSpan.TicksPerMicrosecond);
 
     /// <summary>Converts microseconds of this clock to real microseconds.</summary>
-    public long Real(long microseconds) => microseconds * Million / (Million + drift);
+    public long Real(long microseconds) => (long)(microseconds * (Int128)Million / (Million + drift));
 }

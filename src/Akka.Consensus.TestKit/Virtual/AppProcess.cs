@@ -41,6 +41,9 @@ internal sealed class AppProcess : Process
     /// <summary>How much longer its next call of a resource takes on the way.</summary>
     public long NextCallDelay { get; set; }
 
+    /// <inheritdoc cref="SimulatedProcess.ClockOffset"/>
+    public TimeSpan ClockOffset { get; set; }
+
     /// <summary>Its clients have timers of their own.</summary>
     public override void TakeTurn()
     {
@@ -135,5 +138,5 @@ internal sealed class AppProcess : Process
         Restart();
     }
 
-    private void Note(string fault) => _run.Timeline.Add(Name, fault, isNotable: true);
+    private void Note(string fault) => _run.NoteFault(Name, fault);
 }

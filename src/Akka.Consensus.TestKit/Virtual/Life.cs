@@ -60,6 +60,9 @@ internal sealed class Life : ClientRuntime
 
     public override TimeSpan Now => Process.Now;
 
+    /// <summary>The monotonic clock of the application, which includes skipped time.</summary>
+    public TimeSpan Elapsed => Process.Clock.At(_run.Idle.Now);
+
     public override TimeProvider Time { get; }
 
     public override TaskCreationOptions Completion => TaskCreationOptions.None;
@@ -72,14 +75,25 @@ internal sealed class Life : ClientRuntime
     /// <summary>Runs an action in this life: after a delay in microseconds, after any pause, or never.</summary>
     public void Enqueue(Action action, long delay = StepTime, bool isApplication = false)
     {
+        if (!_run.Thread.Admits())
+            return;
+        _run.Idle.Expect(delay);
+        StepAfter(delay, action, isApplication);
+    }
+
+    /// <summary>Like <see cref="SetDeadline"/>, but skipped time counts too.</summary>
+    public void SetTimer(TimeSpan delay, Action action, Func<bool> isCancelled)
+    {
         if (_run.Thread.Admits())
-            _run.World.Schedule.After(delay, () => Process.Run(() => Step(action, isApplication)));
+            SetDeadline(delay, _run.Idle.Add(Process.Clock.Real(delay.Ticks / TimeSpan.TicksPerMicrosecond), this, action, isCancelled),
+                isCancelled);
     }
 
     /// <summary>Starts a program. Its exception fails the run.</summary>
     public void Start(Func<Task> program)
     {
         Running++;
+        _run.Idle.ExpectRecovery();
         Enqueue(() => WhenEnded(Call(program), ended =>
         {
             Running--;
@@ -117,11 +131,14 @@ internal sealed class Life : ClientRuntime
         var wait = Process.Clock.Real(VirtualTime.Microseconds(delay));
         if (this == _run.Test)
             _run.ExpectSilence(wait);
-        Enqueue(() =>
+        if (_run.Thread.Admits())
+            StepAfter(wait, Fire, isApplication: false);
+
+        void Fire()
         {
             if (!isCancelled())
                 action();
-        }, wait);
+        }
     }
 
     public override void RunCallbacks(Action action) => Enqueue(action);
@@ -197,6 +214,9 @@ internal sealed class Life : ClientRuntime
         task.GetAwaiter().UnsafeOnCompleted(() => Enqueue(() => then(task)));
         return task;
     });
+
+    private void StepAfter(long delay, Action action, bool isApplication) =>
+        _run.World.Schedule.After(delay, () => Process.Run(() => Step(action, isApplication)));
 
     private void Step(Action action, bool isApplication)
     {

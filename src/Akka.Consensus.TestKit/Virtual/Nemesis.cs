@@ -69,7 +69,7 @@ internal sealed class Nemesis(SimulationRun run, SimulatedFaults allowed)
     {
         foreach (var voter in voters.Where(voter => voter.IsUp))
         {
-            run.Timeline.Add(voter.Name, voter == run.Voters.Leader ? "crashes as the leader" : "crashes", isNotable: true);
+            run.NoteFault(voter.Name, voter == run.Voters.Leader ? "crashes as the leader" : "crashes");
             voter.Crash();
         }
     }
@@ -77,7 +77,7 @@ internal sealed class Nemesis(SimulationRun run, SimulatedFaults allowed)
     private void Start(Node voter)
     {
         if (!voter.IsUp)
-            run.Timeline.Add(voter.Name, "starts again", isNotable: true);
+            run.NoteFault(voter.Name, "starts again");
         voter.Start();
     }
 

@@ -37,6 +37,8 @@ internal sealed class ShellHost : ILockClientHost, IRecipient
     public void Post(object message)
     {
         _story.Follow(message);
+        if (message is not Packet)
+            _run.Idle.ExpectAnswer(_life, ResultOf(message));
         _life.Enqueue(() => Receive(message));
     }
 
@@ -52,6 +54,15 @@ internal sealed class ShellHost : ILockClientHost, IRecipient
         if (!_life.IsOver && !_life.Process.Loses(envelope.Message))
             Post(new Packet(envelope.Sender, envelope.Message));
     }
+
+    private static Task? ResultOf(object message) => message switch
+    {
+        QueryCall { Query.MayWait: true } => null,
+        QuestionCall call => call.Result.Task,
+        ApplyCall call => call.Result.Task,
+        RequestCall call => call.Result.Task,
+        _ => null,
+    };
 
     private void Receive(object message)
     {

@@ -18,6 +18,9 @@ internal sealed record SimulatedSettings(int Voters, ConsensusSettings Consensus
     /// <inheritdoc cref="SimulationOptions.Parts"/>
     public VoterParts? Parts { get; private init; }
 
+    /// <inheritdoc cref="SimulationOptions.StartTime"/>
+    public DateTimeOffset StartTime { get; private init; }
+
     /// <exception cref="ArgumentOutOfRangeException">The number of voters is not possible.</exception>
     /// <exception cref="ConsensusConfigurationException">A setting is invalid.</exception>
     public static SimulatedSettings Of(SimulationOptions options)
@@ -34,6 +37,7 @@ internal sealed record SimulatedSettings(int Voters, ConsensusSettings Consensus
             new Lazy<Config>(() => SimulatedActors.Configure(ConfigurationFactory.ParseString(options.Hocon))))
         {
             Parts = options.Parts,
+            StartTime = options.StartTime.ToUniversalTime(),
         };
     }
 }

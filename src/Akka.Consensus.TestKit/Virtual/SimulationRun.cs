@@ -26,6 +26,7 @@ internal sealed class SimulationRun
     // Nothing of the library waits this long without a timeout.
     private const long LongestSilence = 10 * 60 * Schedule.Second;
     private const long PollInterval = 100 * Schedule.Millisecond;
+    private const int MostJumps = 1_000_000;
     private const double Million = 1e6;
 
     private readonly List<(string Name, Func<bool> Holds)> _rules = [];
@@ -47,6 +48,7 @@ internal sealed class SimulationRun
         var plan = FaultPlan.None with { Drift = drifts ? (long)(settings.Consensus.Client.ClockDrift * Million) : 0 };
         World = new World((ulong)script.Seed, plan, new Trace(isHashed: false)) { Serializes = false };
         Timeline = new Timeline(World.Schedule);
+        Idle = new IdleTime(this);
         Random = new Random(script.Seed);
         SimulationThread.Seed(script.Seed);
         Voters = new Voters(World, settings, Timeline, Random);
@@ -73,6 +75,8 @@ internal sealed class SimulationRun
     public World World { get; }
 
     public Timeline Timeline { get; }
+
+    public IdleTime Idle { get; }
 
     /// <summary>For the library's code. The application has its own, so that it does not shift these numbers.</summary>
     public Random Random { get; }
@@ -107,6 +111,13 @@ internal sealed class SimulationRun
         Fail(new Failure($"{thrown.GetType().Name} was thrown", thrown));
     }
 
+    /// <summary>A fault has begun or ended.</summary>
+    public void NoteFault(string who, string what)
+    {
+        Timeline.Add(who, what, isNotable: true);
+        Idle.ExpectRecovery();
+    }
+
     /// <summary>The test has set a timer of its own.</summary>
     public void ExpectSilence(long duration) => _lastTimer = Math.Max(_lastTimer, Now + duration);
 
@@ -137,6 +148,26 @@ internal sealed class SimulationRun
     {
         if (!await WaitAsync(condition, within).ConfigureAwait(false))
             Fail(new Failure($"'{name}' has not happened within {Timeline.Seconds(within)}") { Advice = RealClock });
+    }
+
+    /// <summary>Lets a time pass, of which at most <paramref name="mostSimulated"/> is not idle.</summary>
+    public async Task SkipAsync(long time, long mostSimulated)
+    {
+        var end = Idle.Now + time;
+        var skipped = WaitAsync(() => Idle.Now >= end || Idle.Jumps > MostJumps, mostSimulated);
+
+        // The caller may do more in this step.
+        Idle.Expect(0);
+        Idle.SkipUntil(end);
+        await skipped.ConfigureAwait(false);
+        if (Idle.Now < end)
+        {
+            Fail(new Failure("the processes are too busy to skip that much time")
+            {
+                Advice = "A run can skip to a million timers, with six hours of other work. Skip less, heal the faults first, or give the "
+                    + "jobs and timers longer intervals.",
+            });
+        }
     }
 
     /// <summary>Code of the application has run, and may have changed what the test looks at.</summary>

@@ -18,7 +18,10 @@ internal sealed class Timeline(Schedule? schedule)
     private readonly List<(long At, string Who, string What)> _compared = [];
 
     /// <summary>The time of the next line.</summary>
-    public long Now { get => schedule?.Now ?? field; private set; }
+    public long Now { get => schedule?.Now + Skipped ?? field; private set; }
+
+    /// <inheritdoc cref="IdleTime.Skipped"/>
+    public long Skipped { get; set; }
 
     /// <summary>Whether there was no fault and no warning.</summary>
     public bool IsUneventful => !_lines.Exists(line => line.IsNotable);

@@ -6,17 +6,16 @@ internal sealed class VirtualTime(SimulationRun run, Life life) : TimeProvider
     /// <summary>No run gets this far: its schedule would be full.</summary>
     public static readonly TimeSpan Never = TimeSpan.FromDays(2);
 
-    private static readonly DateTimeOffset Start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public static long Microseconds(TimeSpan time) => (time < Never ? time : Never).Ticks / TimeSpan.TicksPerMicrosecond;
 
-    public override DateTimeOffset GetUtcNow() => Start.AddTicks(run.Now * TimeSpan.TicksPerMicrosecond);
+    public override DateTimeOffset GetUtcNow() =>
+        run.Settings.StartTime.AddTicks(run.Idle.Now * TimeSpan.TicksPerMicrosecond) + life.Process.ClockOffset;
 
-    public override long GetTimestamp() => life.Now.Ticks;
+    public override long GetTimestamp() => life.Elapsed.Ticks;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
@@ -37,7 +36,7 @@ internal sealed class VirtualTime(SimulationRun run, Life life) : TimeProvider
             var setting = ++_setting;
             if (_isDisposed || dueTime == Timeout.InfiniteTimeSpan)
                 return !_isDisposed;
-            life.SetDeadline(dueTime, () =>
+            life.SetTimer(dueTime, () =>
             {
                 if (period > TimeSpan.Zero)
                     Change(period, period);

@@ -22,7 +22,7 @@ internal sealed class TurnDispatcher : MessageDispatcher
     public override void SystemDispatch(ActorCell cell, SystemMessage message)
     {
         if (message is Failed)
-            _windows.Advance(cell, _life.Now);
+            _windows.Advance(cell, _life.Elapsed);
         base.SystemDispatch(cell, message);
     }
 

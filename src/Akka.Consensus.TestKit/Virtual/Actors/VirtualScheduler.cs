@@ -12,9 +12,9 @@ internal sealed class VirtualScheduler(Config config, ILoggingAdapter log) : Sch
 
     public Life Life { get; } = Life.Flowing!;
 
-    public override TimeSpan MonotonicClock => Life.Now;
+    public override TimeSpan MonotonicClock => Life.Elapsed;
 
-    public override TimeSpan HighResMonotonicClock => Life.Now;
+    public override TimeSpan HighResMonotonicClock => Life.Elapsed;
 
     protected override DateTimeOffset TimeNow => Life.Time.GetUtcNow();
 
@@ -34,7 +34,7 @@ internal sealed class VirtualScheduler(Config config, ILoggingAdapter log) : Sch
         ICancelable cancelable) => InternalScheduleRepeatedly(initialDelay, interval, action.Run, cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable? cancelable) =>
-        Life.SetDeadline(delay, () =>
+        Life.SetTimer(delay, () =>
         {
             try
             {

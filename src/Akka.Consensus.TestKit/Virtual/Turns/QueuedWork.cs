@@ -26,7 +26,7 @@ internal sealed class QueuedWork(SimulationRun run)
     {
         run.Thread.Timeouts?.Disarm();
         while (run.Thread.Timeouts?.Disarmed.TryDequeue(out var timeout) == true)
-            (run.Current ?? run.Test).SetDeadline(timeout.Delay, timeout.Fire, isCancelled: () => false);
+            (run.Current ?? run.Test).SetTimer(timeout.Delay, timeout.Fire, isCancelled: () => false);
         while (run.Thread.Pool?.Take() is { } item)
             Schedule(run.Thread.Pool, item);
         if (_mailboxes.Count > 0)
