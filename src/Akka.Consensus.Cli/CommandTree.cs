@@ -79,7 +79,7 @@ internal static class CommandTree
             ContentionCommands.CreateStatus(), HealthCommand.Create(), ClusterCommand.Create(), ConsoleCommand.Create(),
             LocksCommand.Create(), ContentionCommands.CreateBlockers(), ContentionCommands.CreateTop(), SessionsCommand.Create(),
             LogCommand.CreateLog(), LogCommand.CreateHistory(), TailCommand.Create(), PartitionsCommand.Create(),
-            TransactionsCommand.Create(),
+            SchedulesCommand.Create(), TransactionsCommand.Create(),
         ]),
         ("Operate",
         [

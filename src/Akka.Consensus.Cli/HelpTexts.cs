@@ -25,6 +25,7 @@ internal static class HelpTexts
         "health" => Health,
         "status" or "blockers" or "top" => OperatorHelpTexts.Contention,
         "partitions" => OperatorHelpTexts.Partitions,
+        "schedules" or "schedules run" => SchedulesCommand.Help,
         "console" => OperatorHelpTexts.WebConsole,
         "locks" => Locks,
         "sessions" => Sessions,

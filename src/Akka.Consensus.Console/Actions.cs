@@ -26,6 +26,7 @@ internal static class Actions
         ("end-delay", (system, query) => LockActions.EndDelayAsync(ReplicatedLocks.Get(system), Name(query), Text(query, "token"))),
         ("end-session", (system, query) =>
             LockActions.EndSessionAsync(ReplicatedLocks.Get(system), Number(query, "session"), Text(query, "client"))),
+        ("run-job", (system, query) => SchedulesPage.RunNowAsync(ReplicatedLocks.Get(system), Text(query, "name"))),
         ("transfer", (system, query) => NodeActions.TransferAsync(system, Text(query, "node"), Text(query, "ballot"))),
         ("drain", (system, query) => NodeActions.DrainAsync(system, Text(query, "node"), Text(query, "ballot"))),
         ("leave", (system, query) => NodeActions.RemoveAsync(system, Text(query, "member"), isGraceful: true)),

@@ -76,6 +76,8 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
         Add("elections", "Elections", query => SearchAsync(ElectionName.Prefix, Text(query, "after")),
             (reading, _) => ListPages.Elections(reading.Value));
         Add("partitions", "Partitions", _ => ReadAsync(PartitionedWork.ReadAsync), (reading, _) => ListPages.Partitions(reading.Value));
+        Add("schedules", "Schedules", _ => ReadAsync(ScheduledJob.ReadAsync),
+            (reading, visit) => SchedulesPage.Draw(reading.Value, visit.MayAct));
         Add("sessions", "Sessions", query => ReadAsync(source => source.ListSessionsAsync(Actions.Number(query, "after", absent: 0))),
             (reading, visit) => ListPages.Sessions(reading.Value, visit.MayAct));
         Add("transactions", "Transactions", _ => ReadAsync(_ => ListTransactionsAsync()),

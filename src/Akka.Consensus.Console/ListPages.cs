@@ -23,7 +23,7 @@ internal static class ListPages
         {(prefix.Length > 0 && page is { Items: [], Unheld: [] } ? Of($"<p>See the history of {LockLink(prefix)}.</p>") : None)}
         {More(page.Next, "locks", ("prefix", prefix))}
         {(prefix.Length > 0 ? None : Of($"""
-            <p class="quiet">Leases, elections, partitions and cluster members have
+            <p class="quiet">Leases, elections, partitions, scheduled jobs and cluster members have
             <a href="{Url("locks", ("prefix", LockSearch.OwnPrefix))}">locks of their own</a>.</p>
             """))}
         """;

@@ -10,8 +10,8 @@ internal static class Parts
     private static readonly (string Route, string Title)[] Menu =
     [
         ("./", "Overview"), ("cluster", "Akka cluster"), ("locks", "Locks"), ("graph", "Wait-for graph"), ("prefixes", "Prefixes"),
-        ("sessions", "Sessions"), ("elections", "Elections"), ("partitions", "Partitions"), ("transactions", "Transactions"),
-        ("state-machines", "State machines"),
+        ("sessions", "Sessions"), ("elections", "Elections"), ("partitions", "Partitions"), ("schedules", "Schedules"),
+        ("transactions", "Transactions"), ("state-machines", "State machines"),
     ];
 
     /// <summary>A whole page. The form is outside the part that is replaced, so that typing is not disturbed.</summary>

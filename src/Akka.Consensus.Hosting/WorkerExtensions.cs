@@ -133,7 +133,7 @@ public static class WorkerExtensions
         }
     }
 
-    private static async Task InScopeAsync<TWorker>(IServiceProvider provider, Func<TWorker, Task> run)
+    internal static async Task InScopeAsync<TWorker>(IServiceProvider provider, Func<TWorker, Task> run)
         where TWorker : class
     {
         var scope = provider.CreateAsyncScope();

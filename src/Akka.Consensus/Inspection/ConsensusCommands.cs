@@ -17,7 +17,10 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
 
     /// <summary>The names of the commands. <c>history</c> takes the name of a lock, and <c>locks</c> may.</summary>
     public static IReadOnlyList<string> Names { get; } =
-        ["status", "blockers", "top", "locks", "sessions", "log", "history", "cluster", "partitions", "state-machines", "transactions"];
+    [
+        "status", "blockers", "top", "locks", "sessions", "log", "history", "cluster", "partitions", "schedules", "state-machines",
+        "transactions",
+    ];
 
     /// <summary>A one-sentence description of each of the <see cref="Names"/>, for the help text of a command palette.</summary>
     public static IReadOnlyDictionary<string, string> Descriptions { get; } = new Dictionary<string, string>
@@ -31,15 +34,19 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
         ["history"] = "Show the most recent events of the named lock.",
         ["cluster"] = "List the voters, or with 'members' or 'actors' the members, singletons and shards of the Akka cluster.",
         ["partitions"] = "Show how many partitions each replica owns, and which are unowned.",
+        ["schedules"] = "Show each scheduled job's replica, last result and next time.",
         ["state-machines"] = "List the replicated state machines and their condition on each node.",
         ["transactions"] = "List the active transactions and why they wait, or with 'details' what each node and participant reports.",
     }.AsReadOnly();
 
     /// <summary>
-    /// Enables <c>cluster down MEMBER</c> and <c>cluster leave MEMBER</c>, which are logged under this name. They use the process's
-    /// operator secret, so set it only if all callers are operators.
+    /// Enables <c>schedules run JOB</c>, <c>cluster down MEMBER</c> and <c>cluster leave MEMBER</c>, which are logged under this name. They
+    /// use the process's rights, so set it only if all callers are operators.
     /// </summary>
     public string? Operator { get; init; }
+
+    private string Actor =>
+        Operator ?? throw new UnauthorizedAccessException("These commands are read-only. Set ConsensusCommands.Operator to allow changes.");
 
     /// <summary>Runs a command.</summary>
     /// <param name="name">One of <see cref="Names"/>.</param>
@@ -76,12 +83,15 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
                 [await RemoveAsync(arguments!, stop).ConfigureAwait(false)],
             ("partitions", []) =>
                 Marked(await _inspector.ReadAsync(PartitionedWork.ReadAsync, stop).ConfigureAwait(false), PartitionedWork.Lines),
+            ("schedules", []) => Marked(await _inspector.ReadAsync(ScheduledJob.ReadAsync, stop).ConfigureAwait(false), ScheduledJob.Lines),
+            ("schedules", ["run", var job]) => [await ScheduleMap.RequestRunAsync(locks, job, Actor, stop).ConfigureAwait(false)],
             ("state-machines", []) => GroupLines.OfStateMachines(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
             ("transactions", []) => TransactionLines.Of(await TransactionsAsync(stop).ConfigureAwait(false)),
             ("transactions", ["details" or "--details"]) => TransactionLines.OfReports(await TransactionsAsync(stop).ConfigureAwait(false)),
             _ => throw new ArgumentException($"The command '{name}' is unknown, or has the wrong arguments. The commands are status, "
                 + "blockers, top, locks [NAME | --prefix TEXT | --all], sessions, log, history NAME, "
-                + "cluster [members | actors | down MEMBER | leave MEMBER], partitions, state-machines and transactions [details].",
+                + "cluster [members | actors | down MEMBER | leave MEMBER], partitions, schedules [run JOB], state-machines and "
+                + "transactions [details].",
                 nameof(name)),
         };
         return [.. lines.Select(Printable.Text)];
@@ -90,9 +100,8 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
     internal static IEnumerable<string> Marked<T>(Reading<T> reading, Func<T, IEnumerable<string>> lines) =>
         Diagnosis.Caveat(reading) is { } caveat ? lines(reading.Value).Append(caveat) : lines(reading.Value);
 
-    private Task<string> RemoveAsync(IReadOnlyList<string> arguments, CancellationToken stop) => Operator is { } by
-        ? new MemberRemoval(locks, arguments[1], isGraceful: arguments[0] == "leave", isForced: arguments.Count > 2).RunAsync(by, stop)
-        : throw new UnauthorizedAccessException("These commands are read-only. Set ConsensusCommands.Operator to allow changes.");
+    private Task<string> RemoveAsync(IReadOnlyList<string> arguments, CancellationToken stop) =>
+        new MemberRemoval(locks, arguments[1], isGraceful: arguments[0] == "leave", isForced: arguments.Count > 2).RunAsync(Actor, stop);
 
     private async Task<IReadOnlyList<TransactionList>> TransactionsAsync(CancellationToken stop)
     {

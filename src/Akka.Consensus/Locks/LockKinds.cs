@@ -26,6 +26,7 @@ internal sealed class LockKinds
         LeaseName.Prefix => "lease",
         ElectionName.Prefix => "election",
         PartitionName.Prefix => "partition",
+        ScheduleName.Prefix => "schedule",
         ClusterLocks.Prefix => "cluster",
         _ => name.AsSpan().IndexOfAnyExcept(OfWords) is > 0 and < MaxPrefixLength and var end && name[end] is '/' or ':'
             ? Admit(name.AsSpan(0, end + 1))

@@ -20,11 +20,13 @@ internal static class LockNames
             throw new ArgumentException($"'{name}' is the lock of an election. Use GetElection.", parameter);
         if (PartitionName.IsReserved(name))
             throw new ArgumentException($"'{name}' is the lock of a partitioned worker. Choose another name.", parameter);
+        if (ScheduleName.IsReserved(name))
+            throw new ArgumentException($"'{name}' is the lock of a scheduled job. Choose another name.", parameter);
         if (MemberLocks.Includes(name) && ClusterLocks.NamesMember(name))
             throw new ArgumentException($"'{name}' is reserved for a member of an Akka cluster. Choose another name.", parameter);
     }
 
-    /// <summary>Whether the name is that of a lease, an election, a partitioned worker or the downing provider.</summary>
+    /// <summary>Whether the name is that of a lease, an election, a partitioned worker, a scheduled job or the downing provider.</summary>
     public static bool IsReserved(string name) => ReservedPrefixOf(name) is not null;
 
     /// <summary>The prefix that makes a name reserved; null for a name of the application.</summary>
@@ -32,6 +34,7 @@ internal static class LockNames
         LeaseName.IsReserved(name) ? LeaseName.Prefix
         : ElectionName.IsReserved(name) ? ElectionName.Prefix
         : PartitionName.IsReserved(name) ? PartitionName.Prefix
+        : ScheduleName.IsReserved(name) ? ScheduleName.Prefix
         : ClusterLocks.IsReserved(name) ? ClusterLocks.Prefix
         : null;
 

@@ -36,6 +36,12 @@ public static class Program
             return 0;
         }
 
+        if (arguments is [ScheduledHost.Command, var database, .. var overrides])
+        {
+            await ScheduledHost.RunAsync(database, overrides);
+            return 0;
+        }
+
         // WebApplicationFactory calls this method, with the settings of the host as arguments.
         if (arguments.Contains("--environment=Testing"))
         {

@@ -21,6 +21,11 @@ internal interface IReports
     Task WriteAsync(FencingToken token, CancellationToken lost);
 }
 
+internal interface IDailyReports
+{
+    Task WriteAsync(DateTime day, FencingToken token, CancellationToken cancellationToken);
+}
+
 internal interface IOutbox
 {
     Task<IReadOnlyList<string>> ListTenantsAsync(CancellationToken cancellationToken);

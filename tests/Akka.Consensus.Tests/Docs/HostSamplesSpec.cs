@@ -1,7 +1,10 @@
+using System.Collections.Concurrent;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Inspection;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.TestKit;
+using Akka.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -30,36 +33,35 @@ public sealed class HostSamplesSpec : TestBed
         await Task.WhenAll(hosts.Select(host => host.StopAsync()));
     }
 
-    [Fact(DisplayName = "The manual's scheduled job should run as it is registered")]
+    [Fact(DisplayName = "The manual's scheduled job should run in development mode, at an operator's request")]
     public async Task The_scheduled_job_should_run()
     {
         var reports = new Reports();
-        using var host = Build(services => Samples.Schedule(services.AddSingleton<IReports>(reports)));
-
+        using var host = Build(services =>
+            Samples.Schedule(services.AddSingleton<IDailyReports>(reports).AddAkka("shop", akka => akka.WithConsensusForDevelopment())));
         await host.StartAsync();
+        var commands = new ConsensusCommands(host.Services.GetRequiredService<IReplicatedLocks>()) { Operator = "ann" };
+        await UntilAsync(async () => (await commands.RunAsync("schedules")).Any(line => line.Contains("idle", StringComparison.Ordinal)));
 
-        await UntilAsync(() => reports.Count > 0);
+        await commands.RunAsync("schedules", ["run", "nightly-report"]);
+
+        await UntilAsync(() => !reports.Days.IsEmpty);
         await host.StopAsync();
     }
 
     [Fact(DisplayName = "The manual's scheduled job should not repeat its report after a deployment")]
-    public void The_scheduled_job_should_not_repeat() => ConsensusSimulation.Run(
-        async sim =>
+    public void The_scheduled_job_should_not_repeat() => ConsensusSimulation.Run(async sim =>
+    {
+        var reports = new Reports();
+        foreach (var process in new[] { sim.Process("old"), sim.Process("new") })
         {
-            var (reports, grants) = (new Reports(), 0);
-            foreach (var process in new[] { sim.Process("old"), sim.Process("new") })
-            {
-                process.Run(p => p.Locks.Get("nightly-report").RunWhileHeldAsync((held, ended) =>
-                {
-                    grants++;
-                    return new Samples.NightlyReport(p.Map("jobs"), reports, p.Time).RunAsync(held, ended);
-                }, p.Stopping));
-                await sim.AdvanceAsync(TimeSpan.FromSeconds(10));
-                await process.StopAsync();
-            }
+            process.RunHost(services => Samples.Schedule(services.AddSingleton<IDailyReports>(reports)));
+            await sim.SkipAsync(TimeSpan.FromHours(13));
+            await process.StopAsync();
+        }
 
-            Assert.Equal((2, 1), (grants, reports.Count));
-        });
+        Assert.Equal([1, 2], reports.Days.Select(day => day.Day));
+    });
 
     [Fact(DisplayName = "The manual's partitioned worker should serve each tenant from one of two replicas")]
     public void The_relay_should_serve_each_tenant_once() => ConsensusSimulation.Run(async sim =>
@@ -100,15 +102,13 @@ public sealed class HostSamplesSpec : TestBed
             Task.FromResult(Served.Add(tenant));
     }
 
-    private sealed class Reports : IReports
+    private sealed class Reports : IDailyReports
     {
-        private int _count;
+        public ConcurrentQueue<DateTime> Days { get; } = [];
 
-        public int Count => Volatile.Read(ref _count);
-
-        public Task WriteAsync(FencingToken token, CancellationToken lost)
+        public Task WriteAsync(DateTime day, FencingToken token, CancellationToken cancellationToken)
         {
-            Interlocked.Increment(ref _count);
+            Days.Enqueue(day);
             return Task.CompletedTask;
         }
     }

@@ -1,7 +1,5 @@
-// Packages: Akka.Consensus.Hosting, Akka.Consensus.Replication
+// Packages: Akka.Consensus.Hosting
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Replication;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Manual;
@@ -11,9 +9,7 @@ internal static partial class Samples
     public static void Schedule(IServiceCollection services)
     {
         // sample begin
-        services.AddSingleton(TimeProvider.System).AddReplicatedLocks().AddReplicatedMaps();
-        services.AddAkka("shop", akka => akka.WithConsensusForDevelopment());
-        services.AddLockedWorker<NightlyReport>("nightly-report");
+        services.AddScheduledWorker<NightlyReport>("nightly-report", "0 2 * * *", "Europe/Berlin");
         // sample end
     }
 }
