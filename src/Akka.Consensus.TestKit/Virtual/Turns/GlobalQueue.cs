@@ -7,8 +7,8 @@ namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>Takes an item back out of the thread pool's global queue, before any worker can dequeue it. Not thread-safe.</summary>
 /// <remarks>
-/// The queue is a chain of segments. <see cref="Hold"/> appends one whose first slot looks as if an enqueue were still writing it. Workers
-/// wait at such a slot, so whatever is queued behind it stays there until <see cref="Release"/>. Enqueues continue meanwhile.
+/// The queue is a chain of segments. <see cref="Hold"/> appends one with a slot that looks as if an enqueue were still writing it.
+/// Workers spin at such a slot, so whatever is queued behind it stays there until <see cref="Release"/>. Enqueues continue meanwhile.
 /// </remarks>
 internal sealed class GlobalQueue
 {
@@ -16,6 +16,9 @@ internal sealed class GlobalQueue
 
     // A power of two. The queue appends larger segments when this one is full.
     private const int SegmentLength = 8;
+
+    // The index of the slot at which workers spin.
+    private const int Barrier = 1;
 
     private static readonly IThreadPoolWorkItem Nothing = new EmptyItem();
 
@@ -46,11 +49,13 @@ internal sealed class GlobalQueue
     }
 
     /// <summary>No worker gets an item that is queued from now on.</summary>
-    public void Hold()
+    /// <param name="releaser">The last item that a worker gets before that.</param>
+    public void Hold(IThreadPoolWorkItem releaser)
     {
         _held = Activator.CreateInstance(_tail.FieldType, OwnMembers, null, [SegmentLength], null)!;
+        _enqueue.Invoke(_held, [releaser]);
         _enqueue.Invoke(_held, [Nothing]);
-        SlotsOf(_held)[0].SequenceNumber = 0;
+        SlotsOf(_held)[Barrier].SequenceNumber = Barrier;
         lock (_segmentLock)
         {
             var last = _tail.GetValue(_queue);
@@ -80,7 +85,7 @@ internal sealed class GlobalQueue
     /// <summary>Lets the workers continue. The enqueue that has followed <see cref="Hold"/> has requested one.</summary>
     public void Release()
     {
-        Volatile.Write(ref SlotsOf(_held!)[0].SequenceNumber, 1);
+        Volatile.Write(ref SlotsOf(_held!)[Barrier].SequenceNumber, Barrier + 1);
         _held = null;
     }
 

@@ -4,10 +4,11 @@ namespace Akka.Consensus.TestKit.Virtual;
 /// <remarks>
 /// Each item becomes an ordinary step, which a pause delays and a crash drops. No worker of the pool ever runs one. Most items go to the
 /// <see cref="PrivateQueue"/>, and a few, such as the continuations of channels, to the <see cref="GlobalQueue"/>. The runtime does not
-/// report to which, so the global queue is held for each item, at most until the end of the step.
+/// report to which, so the global queue is held for each item. The first worker that reaches it releases it, because other tests
+/// need the pool, and this thread may not run again for a long time on a busy machine.
 /// </remarks>
 /// <param name="thread">The calling thread.</param>
-internal sealed class PoolWork(SimulationThread thread)
+internal sealed class PoolWork(SimulationThread thread) : IThreadPoolWorkItem
 {
     private readonly Lock _gate = new();
     private readonly GlobalQueue _global = new();
@@ -27,7 +28,7 @@ internal sealed class PoolWork(SimulationThread thread)
         {
             Collect();
             Queue.Mark();
-            _global.Hold();
+            _global.Hold(releaser: this);
             _expected = item;
         }
     }
@@ -42,28 +43,37 @@ internal sealed class PoolWork(SimulationThread thread)
         }
     }
 
-    /// <summary>Releases the global queue if the expected item has arrived. Another thread calls this while a step lasts.</summary>
-    public void TryRelease()
+    void IThreadPoolWorkItem.Execute()
     {
-        lock (_gate)
+        for (var spinner = default(SpinWait); ; spinner.SpinOnce())
         {
-            if (_expected is not { } expected)
-                return;
-            if (!Queue.WasPushed)
+            lock (_gate)
             {
-                if (_global.Take(expected) is not { } item)
+                if (TryRelease())
                     return;
-                _taken.Enqueue(item);
             }
-
-            Release();
         }
+    }
+
+    /// <summary>False if the expected item has not arrived.</summary>
+    private bool TryRelease()
+    {
+        if (_expected is not { } expected)
+            return true;
+        if (!Queue.WasPushed)
+        {
+            if (_global.Take(expected) is not { } item)
+                return false;
+            _taken.Enqueue(item);
+        }
+
+        Release();
+        return true;
     }
 
     private void Collect()
     {
-        TryRelease();
-        if (_expected is not null)
+        if (!TryRelease())
         {
             Release();
             thread.Escape("work was queued to a part of the thread pool that is reserved for real timers and I/O");

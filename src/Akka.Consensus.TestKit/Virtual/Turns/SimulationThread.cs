@@ -75,7 +75,6 @@ internal sealed class SimulationThread
         // The caller may be a worker of the pool, which makes up only for one that waits for a task.
         for (var (seen, waiting, busy) = (0L, 0, 0); !ended.Task.Wait(CheckInterval);)
         {
-            Pool?.TryRelease();
             var steps = Volatile.Read(ref _steps);
             var isStuck = steps > 0 && steps == seen && !Debugger.IsAttached;
             var waits = isStuck && thread.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin);
