@@ -5,6 +5,8 @@ using Akka.Configuration;
 using Akka.Consensus.Benchmarks.Peers;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Replication;
+using Akka.Consensus.TestKit;
+using Akka.Hosting;
 using dotnet_etcd;
 
 namespace Akka.Consensus.Benchmarks.Breadth;
@@ -23,6 +25,36 @@ internal static class BreadthTable
     {
         if (!Etcd.IsInstalled)
             throw new InvalidOperationException($"etcd is not installed. Install the packages {Etcd.Packages}.");
+        Console.WriteLine("| processor time in ms, of the client and three members | n | small | large | growth | etcd, small | large |");
+        Console.WriteLine("|---|---|--:|--:|--:|--:|--:|");
+        await PrintEmbeddedAsync(only, rounds, stop);
+        await PrintStandaloneAsync(only, rounds, stop);
+    }
+
+    /// <summary>The features that run an application's code. Its three replicas are in this process.</summary>
+    private static async Task PrintEmbeddedAsync(string only, int rounds, CancellationToken stop)
+    {
+        await PrintAsync(MachineRows.Configure, cluster => new MachineRows(cluster).All);
+        await PrintAsync(TransactionRows.Configure, cluster => new TransactionRows(cluster).All);
+
+        async Task PrintAsync(Action<AkkaConfigurationBuilder> configure, Func<Lazy<Task<ConsensusTestCluster>>, IEnumerable<Row>> rows)
+        {
+            var cluster = new Lazy<Task<ConsensusTestCluster>>(() =>
+                ConsensusTestCluster.StartAsync(new() { ConfigureAkka = (_, akka) => configure(akka) }));
+            try
+            {
+                await PrintRowsAsync(rows(cluster), only, rounds, ours: null, etcd: null, stop);
+            }
+            finally
+            {
+                if (cluster is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
+                    await (await cluster.Value).DisposeAsync();
+            }
+        }
+    }
+
+    private static async Task PrintStandaloneAsync(string only, int rounds, CancellationToken stop)
+    {
         using var ours = new AkkaConsensus(voters: 3, MapSetting);
         using var etcd = new Etcd();
         await Task.WhenAll(ours.StartAsync(stop), etcd.StartAsync(stop));
@@ -41,8 +73,12 @@ internal static class BreadthTable
 
         // The last rows leave a large state behind.
         Row[] rows = [.. locks.All, .. map.All, .. new CommandRows(ours, leader, ReplicatedLocks.Get(client), map, stop).All];
-        Console.WriteLine("| processor time in ms, of the client and three members | n | small | large | growth | etcd, small | large |");
-        Console.WriteLine("|---|---|--:|--:|--:|--:|--:|");
+        await PrintRowsAsync(rows, only, rounds, ours, etcd, stop);
+    }
+
+    private static async Task PrintRowsAsync(IEnumerable<Row> rows, string only, int rounds, LockService? ours, LockService? etcd,
+        CancellationToken stop)
+    {
         foreach (var row in rows.Where(row => Regex.IsMatch(row.Name, only)))
         {
             var (small, large) = await MeasureAsync(ours, row, row.Ours, rounds).WaitAsync(stop);
@@ -54,7 +90,7 @@ internal static class BreadthTable
     }
 
     /// <summary>The best round counts, because the compiler and the machine's other work only ever add time.</summary>
-    private static async Task<(double Small, double Large)> MeasureAsync(LockService service, Row row, Workload workload, int rounds)
+    private static async Task<(double Small, double Large)> MeasureAsync(LockService? service, Row row, Workload workload, int rounds)
     {
         var (small, large) = (double.MaxValue, double.MaxValue);
         for (var round = 0; round < rounds; round++)
@@ -66,7 +102,7 @@ internal static class BreadthTable
         return (small, large);
     }
 
-    private static async Task<double> MeasureAsync(LockService service, Workload workload, int size)
+    private static async Task<double> MeasureAsync(LockService? service, Workload workload, int size)
     {
         var (meter, clock) = (new Meter(service), Stopwatch.StartNew());
         while (meter.Milliseconds < EnoughMilliseconds && clock.Elapsed < Patience)

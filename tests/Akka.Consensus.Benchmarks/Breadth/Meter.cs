@@ -4,7 +4,8 @@ using Akka.Consensus.Benchmarks.Peers;
 namespace Akka.Consensus.Benchmarks.Breadth;
 
 /// <summary>Adds up the processor time of a service's members, of the clients in this process, and of the commands that it runs.</summary>
-internal sealed class Meter(LockService service)
+/// <param name="service">Null if the members run in this process.</param>
+internal sealed class Meter(LockService? service)
 {
     private long _operations;
 
@@ -30,5 +31,5 @@ internal sealed class Meter(LockService service)
         return MeasureAsync(count, () => RepeatAsync(count, callers, operation));
     }
 
-    private double Used() => service.CpuMs() + ProcessorTime.Milliseconds(Environment.ProcessId);
+    private double Used() => (service?.CpuMs() ?? 0) + ProcessorTime.Milliseconds(Environment.ProcessId);
 }
