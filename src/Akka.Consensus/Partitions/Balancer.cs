@@ -14,7 +14,7 @@ internal interface ISpreadWorker
 internal sealed class Balancer(SessionClient client)
 {
     private readonly Lock _gate = new();
-    private TimeSpan? _alarm;
+    private volatile Alarm? _alarm;
 
     /// <summary>A simulation may replace it with a mutant, before the first worker starts.</summary>
     public BalancePlan<ISpreadWorker> Plan { private get; set; } = new();
@@ -33,25 +33,27 @@ internal sealed class Balancer(SessionClient client)
         {
             var now = Runtime.Now;
             change(now);
-            if (Plan.WakeAt is not { } due || due >= _alarm)
+            if (Plan.WakeAt is not { } due || due >= _alarm?.Due)
                 return;
-            _alarm = due;
+            var alarm = _alarm = new Alarm(due);
             var left = TimeSpan.FromTicks(Math.Max(0, (due - now).Ticks)) + TimeSpan.FromMilliseconds(1);
 
             // The thread of the deadlines also reports lost locks, so it must not compute the plan.
-            Runtime.SetDeadline(left, () => Runtime.RunAfterCallers(() => Wake(due)), isCancelled: () => false);
+            Runtime.SetDeadline(left, () => Runtime.RunAfterCallers(() => Wake(alarm)), isCancelled: () => _alarm != alarm);
         }
     }
 
-    private void Wake(TimeSpan due)
+    private void Wake(Alarm alarm)
     {
         List<(ISpreadWorker Worker, bool IsHolder)> steps = [];
         Update(now =>
         {
-            _alarm = _alarm == due ? null : _alarm;
+            _alarm = _alarm == alarm ? null : _alarm;
             steps = Plan.Advance(now, client.Current.Lease?.Session);
         });
         foreach (var (worker, isHolder) in steps)
             worker.StepBack(isHolder);
     }
+
+    private sealed record Alarm(TimeSpan Due);
 }

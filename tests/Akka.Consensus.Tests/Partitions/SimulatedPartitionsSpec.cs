@@ -147,6 +147,15 @@ public sealed class SimulatedPartitionsSpec
         });
 
     [Fact]
+    public void A_host_should_fail_to_start_if_its_workers_exceed_a_lowered_limit()
+    {
+        var failure = Assert.Throws<SimulationFailedException>(() => ConsensusSimulation.Run(
+            new() { Hocon = "akka.consensus.client.max-operations = 20" }, sim => StartAsync(sim, new Ownership(sim), "a")));
+
+        Assert.Contains("need 21 locks, but they may use only 15.", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_rollout_should_change_the_number_of_partitions_when_the_last_former_replica_stops() => Run(async (sim, owners) =>
     {
         await StartAsync(sim, owners, "a", "b");
