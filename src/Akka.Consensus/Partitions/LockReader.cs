@@ -13,23 +13,26 @@ internal sealed class LockReader(ReplicatedLocks locks)
 
     private ClientRuntime Runtime => locks.Client.Runtime;
 
-    /// <summary>Calls <paramref name="read"/> now, and again after each change of a lock. Ends only with an exception.</summary>
-    public async Task FollowAsync(string lockName, Func<Task> read, CancellationToken stop)
+    /// <summary>Reads now, and again after each change of a lock that the last reading lacks. Ends only with an exception.</summary>
+    /// <param name="lockName">The lock.</param>
+    /// <param name="read">Returns the <see cref="ReplicaAnswer.Applied"/> of its first answer.</param>
+    /// <param name="stop">Ends the call.</param>
+    public async Task FollowAsync(string lockName, Func<Task<LogIndex>> read, CancellationToken stop)
     {
         using var follower = locks.ElectionFeeds.Follow(new Topic(lockName, IsPrefix: false), Consistency.Linearizable);
         while (true)
         {
             // The position is taken first, so a change that the reading lacks comes after it.
             var (position, epoch) = await follower.JoinAsync(stop).ConfigureAwait(false);
-            await ReadAsync(read, stop).ConfigureAwait(false);
+            var seen = await ReadAsync(read, stop).ConfigureAwait(false);
 
             // After a gap, the present state is cheaper to read than the missed events.
             while (await follower.NextAsync(position, stop).ConfigureAwait(false) is { IsComplete: true } page
                 && epoch == locks.Client.Epoch())
             {
                 position = page.UpTo;
-                if (page.Changes.Count > 0)
-                    await ReadAsync(read, stop).ConfigureAwait(false);
+                if (page.Changes is [.., var last] && last.Position.Index > seen)
+                    seen = await ReadAsync(read, stop).ConfigureAwait(false);
             }
         }
     }
@@ -55,11 +58,12 @@ internal sealed class LockReader(ReplicatedLocks locks)
         }
     }
 
-    private async Task ReadAsync(Func<Task> read, CancellationToken stop)
+    private async Task<LogIndex> ReadAsync(Func<Task<LogIndex>> read, CancellationToken stop)
     {
         var next = Runtime.Now + ReadInterval;
-        await read().ConfigureAwait(false);
+        var seen = await read().ConfigureAwait(false);
         if (next - Runtime.Now is { Ticks: > 0 } left)
             await Runtime.DelayAsync(left, stop).ConfigureAwait(false);
+        return seen;
     }
 }

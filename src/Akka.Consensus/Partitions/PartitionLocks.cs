@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Partitions;
 using Akka.Consensus.Locks.Session;
@@ -45,7 +46,7 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
 
     /// <summary>The partitions that have an owner. Outlasts an outage.</summary>
     public async Task<HashSet<int>> ListOwnedAsync(CancellationToken stop) =>
-        [.. (await ListAsync(name.Start, isLong: true, stop).ConfigureAwait(false))
+        [.. (await ListAsync(name.Start, isLong: true, stop).ConfigureAwait(false)).Held
             .Select(held => PartitionName.PartitionOf(held.Name)).OfType<int>()];
 
     /// <summary>Reports the replicas now, and again after each change of the worker's locks. Ends only with an exception.</summary>
@@ -53,7 +54,9 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
         Workers.Reader.FollowAsync(name.Semaphore, async () =>
         {
             reading();
-            report(await ReadReplicasAsync(stop).ConfigureAwait(false));
+            var (held, applied) = await ListAsync(name.AfterPartitions, isLong: false, stop).ConfigureAwait(false);
+            report(ViewOf(held));
+            return applied;
         }, stop);
 
     /// <summary>The permits with which this replica requests the semaphore.</summary>
@@ -68,9 +71,8 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
         return Workers.Acquires.RunAsync(() => Client.AcquireAsync(request, LockOptions.Default, TimeSpan.Zero, queued: null, stop), stop);
     }
 
-    private async Task<ReplicaView> ReadReplicasAsync(CancellationToken stop)
+    private ReplicaView ViewOf(List<HeldLock> held)
     {
-        var held = await ListAsync(name.AfterPartitions, isLong: false, stop).ConfigureAwait(false);
         var announcements = held.Where(one => name.IsReplica(one.Name)).OrderBy(one => one.Token).ToList();
         List<FencingToken> replicas = [.. announcements.Select(one => one.Token)];
         if (held.Find(one => one.Name == name.Semaphore) is not { } semaphore)
@@ -82,19 +84,21 @@ internal class PartitionLocks(ReplicatedLocks locks, PartitionName name, int cou
                 Line.OfPartitions(name.Semaphore, count, [.. announcements.Select(one => one.Session)]));
     }
 
-    /// <summary>The worker's held locks after a name.</summary>
+    /// <summary>The worker's held locks after a name, and a log index that all pages include.</summary>
     /// <remarks>A node of 2.0 fills the last page with other locks, so a short list gets small pages.</remarks>
-    private async Task<List<HeldLock>> ListAsync(string after, bool isLong, CancellationToken stop)
+    private async Task<(List<HeldLock> Held, LogIndex Applied)> ListAsync(string after, bool isLong, CancellationToken stop)
     {
         var (found, start) = (new List<HeldLock>(), name.Start);
+        LogIndex? applied = null;
         while (true)
         {
             var page = await Workers.Reader.AskAsync<LockQueryAnswer>(
                 id => new LockQuery(default, id, Name: null, after, IsLinearizable: true) { IsCompact = isLong, Prefix = start }, stop)
                 .ConfigureAwait(false);
+            applied ??= page.Applied;
             found.AddRange(page.Locks.Where(held => held.Name.StartsWith(start, StringComparison.Ordinal)));
             if (page.IsComplete || !page.UpTo.StartsWith(start, StringComparison.Ordinal))
-                return found;
+                return (found, applied.Value);
             after = page.UpTo;
         }
     }

@@ -136,8 +136,10 @@ internal sealed class SpreadLocks : ISpreadWorker
             await reader.FollowAsync(_name, async () =>
             {
                 balancer.Changed(this);
-                balancer.See(this, LineOf(await reader.AskAsync<QueueQueryAnswer>(
-                    id => new QueueQuery(default, id, _name, IsLinearizable: true), stop).ConfigureAwait(false)));
+                var queue = await reader.AskAsync<QueueQueryAnswer>(id => new QueueQuery(default, id, _name, IsLinearizable: true), stop)
+                    .ConfigureAwait(false);
+                balancer.See(this, LineOf(queue));
+                return queue.Applied;
             }, stop).ConfigureAwait(false);
         }
         finally
