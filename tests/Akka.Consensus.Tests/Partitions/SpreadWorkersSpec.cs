@@ -107,7 +107,8 @@ public sealed class SpreadWorkersSpec
     public void Work_that_is_asked_to_move_should_keep_its_lock_until_it_returns() => Run(async (sim, jobs) =>
     {
         using var finished = new CancellationTokenSource(100 * Second, sim.Time);
-        foreach (var replica in new[] { "a", "b" })
+        string[] replicas = ["a", "b"];
+        foreach (var replica in replicas)
         {
             sim.Process(replica).Run(process => Task.WhenAll(Twelve.Select(name => SpreadLocks.RunAsync(process.Locks, name,
                 async (_, ended, moving) =>
@@ -129,8 +130,8 @@ public sealed class SpreadWorkersSpec
     {
         await StartSmallAsync(sim, jobs, "a", "b", "c");
 
-        Assert.Equal(["4 4 4", "4 4 4", "8 8 8", "21 21 22"],
-            new[] { "one", "two", "four", "" }.Select(set => jobs.Shares(set, "a", "b", "c")));
+        string[] sets = ["one", "two", "four", ""];
+        Assert.Equal(["4 4 4", "4 4 4", "8 8 8", "21 21 22"], sets.Select(set => jobs.Shares(set, "a", "b", "c")));
         await AssertIdleAsync(sim);
     });
 
