@@ -36,6 +36,7 @@ internal static class BreadthTable
     {
         await PrintAsync(MachineRows.Configure, cluster => new MachineRows(cluster).All);
         await PrintAsync(TransactionRows.Configure, cluster => new TransactionRows(cluster).All);
+        await PrintRowsAsync(WorkerRows.All, only, rounds, ours: null, etcd: null, stop);
 
         async Task PrintAsync(Action<AkkaConfigurationBuilder> configure, Func<Lazy<Task<ConsensusTestCluster>>, IEnumerable<Row>> rows)
         {
