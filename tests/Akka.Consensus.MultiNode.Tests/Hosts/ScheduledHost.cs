@@ -1,7 +1,6 @@
 using Akka.Consensus.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 
@@ -25,9 +24,9 @@ internal static class ScheduledHost
         public async Task RunAsync(ScheduledRun run, CancellationToken cancellationToken)
         {
             var name = run.IsManual ? "manual" : $"{run.DueTime.ToUnixTimeSeconds()}";
-            await Console.Out.WriteLineAsync($"job began {name}");
+            Console.WriteLine($"job began {name}");
             await Task.Delay(TimeSpan.FromMilliseconds(300), cancellationToken);
-            await Console.Out.WriteLineAsync($"job ended {name}");
+            Console.WriteLine($"job ended {name}");
         }
     }
 }
