@@ -2,8 +2,6 @@ using Akka.Consensus.Core.Schedules;
 using Akka.Consensus.Hosting.Schedules;
 using Akka.Consensus.Names;
 using Akka.Consensus.Partitions;
-using Akka.Consensus.Replication;
-using Akka.Consensus.Replication.Paxos;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -46,15 +44,13 @@ public static class ScheduledWorkerExtensions
         if (services.Any(service => !service.IsKeyedService && names.Equals(service.ImplementationInstance)))
             throw new ArgumentException($"A scheduled job named '{name}' was already added. Give each its own name.", nameof(name));
         services.AddSingleton(typeof(ScheduleName), names);
-
-        // One instance, so that the watches of all jobs share one query.
-        services.TryAddSingleton(provider => MapOf(provider.GetRequiredService<IReplicatedLocks>()));
+        services.TryAddSingleton<JobMap>();
         return services.AddWorker<TWorker>(name, (provider, locks) =>
         {
             var (time, log) = (provider.GetService<TimeProvider>() ?? TimeProvider.System, provider.GetRequiredService<ILogger<TWorker>>());
             var job = new RegisteredJob(newPlan(calendar, time.GetUtcNow().ToUnixTimeMilliseconds()), calendar.Zone, time,
                 TimeToFinishIn(provider), (run, ended) => WorkerExtensions.InScopeAsync<TWorker>(provider, w => w.RunAsync(run, ended)));
-            var (map, own) = (provider.GetRequiredService<PaxosMap>(), (ReplicatedLocks)locks);
+            var (map, own) = (provider.GetRequiredService<JobMap>(), (ReplicatedLocks)locks);
             return stop => SpreadLocks.RunAsync(own, names.Lock, async (held, ended, move) =>
             {
                 using var reports = new ScheduleReports(name, held.Token.Value, log, new(own, name), ProcessWorkers.Of(own).Problems);
@@ -63,11 +59,6 @@ public static class ScheduledWorkerExtensions
             }, stop);
         });
     }
-
-    private static PaxosMap MapOf(IReplicatedLocks locks) => locks is ReplicatedLocks { Client: var client }
-        ? new(new(client, client.Settings.RequestTimeout, version: 1), MapSettings.Undeclared(ScheduleName.Map), near: null)
-        : throw new NotSupportedException("A scheduled job needs this library's own IReplicatedLocks. In a test, use development mode or "
-            + "the TestKit, or call the worker's RunAsync yourself.");
 
     /// <summary>A cancelled job keeps most of the host's shutdown timeout, however short that is.</summary>
     private static TimeSpan TimeToFinishIn(IServiceProvider provider) =>

@@ -15,6 +15,7 @@ internal sealed class WorkerCancellation(TimeSpan timeout, TimeSpan shortTimeout
     private readonly TaskCompletionSource _hurried = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private Task? _deadline;
+    private int _watchers;
 
     public CancellationTokenSource Add()
     {
@@ -23,13 +24,17 @@ internal sealed class WorkerCancellation(TimeSpan timeout, TimeSpan shortTimeout
         return source;
     }
 
+    /// <summary>True for the first caller, which then calls <see cref="Hurry"/> on behalf of all workers.</summary>
+    public bool TryBecomeWatcher() => Interlocked.Increment(ref _watchers) == 1;
+
     /// <summary>Shortens the timeout, before or during the shutdown.</summary>
     public void Hurry() => _hurried.TrySetResult();
 
     /// <returns>A task that completes when the timeout has passed since the first call.</returns>
     public Task CancelAll()
     {
-        foreach (var source in _sources)
+        // Each worker calls this, so a source is cancelled only by the first call that finds it.
+        while (_sources.TryDequeue(out var source))
             _ = source.CancelAsync();
         lock (_gate)
             return _deadline ??= Task.WhenAny(Task.Delay(timeout), Task.WhenAll(Task.Delay(shortTimeout), _hurried.Task));

@@ -8,7 +8,8 @@ internal static class WorkerShutdown
     /// <summary>A downed member or a failed voter is of no use until its restart, which a stuck worker must not delay for long.</summary>
     public static void HurryIfNodeEnds(ActorSystem system, WorkerCancellation cancellation)
     {
-        if (!system.Settings.HasCluster)
+        // Akka starts an actor for each registration.
+        if (!system.Settings.HasCluster || !cancellation.TryBecomeWatcher())
             return;
 
         // A member that leaves gracefully is removed only after its workers have ended.

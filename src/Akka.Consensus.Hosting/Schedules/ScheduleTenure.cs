@@ -116,7 +116,7 @@ internal sealed class ScheduleTenure(RegisteredJob job, LockHandle held, Schedul
             var next = isInterrupted ? job.Plan.Interrupt(record, attempt)
                 : failure is null ? job.Plan.Succeed(record, attempt, endedAt)
                 : job.Plan.Fail(record, attempt, endedAt, failure.GetType().Name);
-            if (!await store.TryStoreAsync(next, takesRequest: false, stop).ConfigureAwait(false))
+            if (!await store.TryStoreEndAsync(next, stop).ConfigureAwait(false))
                 continue;
             reports.Stored(record, next, requester: null, Now);
 
