@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Consensus.Names;
 
 namespace Akka.Consensus.Cli;
 
@@ -29,6 +30,8 @@ internal static class SchedulesCommand
         run.SetAction(async parsed =>
         {
             var who = OperatorOption.Checked(parsed.GetRequiredValue(by));
+            if (!ScheduleName.IsValid(parsed.GetRequiredValue(job)))
+                throw new CliException(ScheduleName.Rule, ExitCodes.Usage);
             Terminal.Out.Line(await ClusterQuery.AskAsync(access.From(parsed),
                 (locks, stop) => ScheduleMap.RequestRunAsync(locks, parsed.GetRequiredValue(job), who, stop)));
             return ExitCodes.Success;

@@ -22,8 +22,8 @@ internal class SchedulePlan(ICalendar calendar, MissedOccurrences missed, long s
 
     protected ICalendar Calendar => calendar;
 
-    /// <summary>The time before the repeat of a run that has just failed: 1 s, and twice as long each time, up to a minute.</summary>
-    public static TimeSpan PauseBefore(OpenRun failed) => TimeSpan.FromMilliseconds(Math.Min(Minute, Second << (failed.Failures - 1)));
+    /// <summary>When <see cref="Step"/> has something to do, if it has nothing now; null for never.</summary>
+    public static long? WakeAt(ScheduleRecord record, long now) => PauseUntil(record, now) ?? record.Next;
 
     /// <summary>The first record of a job.</summary>
     public virtual ScheduleRecord Create(long now) => new(calendar.Expression, calendar.TimeZone, calendar.After(now));
@@ -33,7 +33,7 @@ internal class SchedulePlan(ICalendar calendar, MissedOccurrences missed, long s
     /// <param name="now">The caller's clock.</param>
     /// <param name="token">The caller's fencing token.</param>
     /// <param name="isRequested">Whether an operator has requested a run.</param>
-    /// <returns>Null if there is nothing to do before <see cref="ScheduleRecord.Next"/>.</returns>
+    /// <returns>Null if there is nothing to do before <see cref="WakeAt"/>.</returns>
     public ScheduleRecord? Step(ScheduleRecord record, long now, long token, bool isRequested)
     {
         if (record.Open is { Token: not null } orphan)
@@ -41,7 +41,7 @@ internal class SchedulePlan(ICalendar calendar, MissedOccurrences missed, long s
         if (record.Expression != calendar.Expression || record.TimeZone != calendar.TimeZone)
             return record with { Expression = calendar.Expression, TimeZone = calendar.TimeZone, Next = FirstAfterChange(record, now) };
         if (record.Open is { } unfinished)
-            return Attempt(record, unfinished);
+            return now < PauseUntil(record, now) ? null : Attempt(record, unfinished);
 
         // A job may use the due time as a key, so a manual run never has that of an occurrence.
         if (isRequested)
@@ -61,11 +61,7 @@ internal class SchedulePlan(ICalendar calendar, MissedOccurrences missed, long s
         record with { Open = null, Last = new RunReport(run.Due, RunResult.Succeeded, run.StartedAt, now) };
 
     /// <summary>The open attempt has thrown.</summary>
-    public virtual ScheduleRecord Fail(ScheduleRecord record, OpenRun run, long now, string error)
-    {
-        var after = CountFailure(record, run, now, error);
-        return after.Open is null ? after : after with { Last = new RunReport(run.Due, RunResult.Failed, run.StartedAt, now, error) };
-    }
+    public virtual ScheduleRecord Fail(ScheduleRecord record, OpenRun run, long now, string error) => CountFailure(record, run, now, error);
 
     /// <summary>The open attempt was cancelled, by a shutdown or by the loss of the lock. That is not the job's failure.</summary>
     public virtual ScheduleRecord Interrupt(ScheduleRecord record, OpenRun run) => record with { Open = run with { Token = null } };
@@ -113,8 +109,26 @@ internal class SchedulePlan(ICalendar calendar, MissedOccurrences missed, long s
         return latest;
     }
 
-    private static ScheduleRecord CountFailure(ScheduleRecord record, OpenRun run, long now, string? error) =>
-        run.Failures + 1 < MaxFailures
-            ? record with { Open = run with { Token = null, Failures = run.Failures + 1 } }
-            : record with { Open = null, Last = new RunReport(run.Due, RunResult.Abandoned, run.StartedAt, now, error) };
+    /// <summary>
+    /// The end of the pause after an exception: 1 s, and twice as long each time, up to a minute. It follows from the record, so that a
+    /// change of the holder does not use up the attempts. A clock that is behind makes it at most a minute longer.
+    /// </summary>
+    private static long? PauseUntil(ScheduleRecord record, long now)
+    {
+        if (record.Open is not { } open)
+            return null;
+        if (record.Last is not { Error: not null } thrown || thrown.StartedAt != open.StartedAt || now < thrown.EndedAt - Minute)
+            return now;
+        return thrown.EndedAt + Math.Min(Minute, Second << (open.Failures - 1));
+    }
+
+    private static ScheduleRecord CountFailure(ScheduleRecord record, OpenRun run, long now, string? error)
+    {
+        var isLast = run.Failures + 1 >= MaxFailures;
+        return record with
+        {
+            Open = isLast ? null : run with { Token = null, Failures = run.Failures + 1 },
+            Last = new RunReport(run.Due, isLast ? RunResult.Abandoned : RunResult.Failed, run.StartedAt, now, error),
+        };
+    }
 }

@@ -40,7 +40,7 @@ internal sealed record OpenRun(long Due, bool IsManual)
 /// <param name="Result">Its result.</param>
 /// <param name="StartedAt">When it began.</param>
 /// <param name="EndedAt">When it ended, or was found unfinished.</param>
-/// <param name="Error">The type of its exception. The message may hold secrets, so only the replica's log has it.</param>
+/// <param name="Error">The type of its exception, if any. The message may hold secrets, so only the replica's log has it.</param>
 internal sealed record RunReport(long Due, RunResult Result, long StartedAt, long EndedAt, string? Error = null);
 
 /// <summary>The result of an attempt.</summary>
@@ -49,7 +49,7 @@ internal enum RunResult
     /// <summary>It returned before its cancellation. The run has finished.</summary>
     Succeeded,
 
-    /// <summary>It threw. The run is repeated.</summary>
+    /// <summary>It threw, or never reported its end. The run is repeated.</summary>
     Failed,
 
     /// <summary>It was the last failure that a run may have. The run is not repeated.</summary>

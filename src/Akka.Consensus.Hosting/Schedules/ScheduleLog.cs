@@ -34,4 +34,8 @@ internal static partial class ScheduleLog
     [LoggerMessage(27, LogLevel.Warning, "The scheduled job '{Name}' cannot read or write its record, and keeps trying. {Cause}",
         EventName = "JobStalled")]
     public static partial void Stalled(ILogger log, string name, string cause);
+
+    [LoggerMessage(28, LogLevel.Warning, "Attempt {Attempt} of the scheduled job '{Name}' for {Due} never reported its end. Its replica "
+        + "has crashed, or lost the job's lock. That counts as a failure.", EventName = "JobUnfinished")]
+    public static partial void Unfinished(ILogger log, int attempt, string name, string due);
 }

@@ -31,11 +31,6 @@ internal sealed class ScheduleReports(string job, long token, ILogger log, Sched
         else
             problems.Clear(this);
         _isStalled = false;
-    }
-
-    /// <summary>The holder has nothing to do until the next occurrence.</summary>
-    public void Idle(ScheduleRecord record)
-    {
         if (!_isAnnounced)
             ScheduleLog.Taken(log, _name, token, TextOf(record.Next));
         _isAnnounced = true;
@@ -45,6 +40,8 @@ internal sealed class ScheduleReports(string job, long token, ILogger log, Sched
     public void Stored(ScheduleRecord before, ScheduleRecord after, string? requester, long now)
     {
         Show(after, now);
+        if (before.Open is { Token: { } former } orphan && former != token)
+            ScheduleLog.Unfinished(log, orphan.Attempt, _name, TextOf(orphan.Due));
         NoteAbandoned(before.Open, after);
         if (requester is not null)
             ScheduleLog.Requested(log, _name, Printable.Text(requester));
@@ -92,6 +89,8 @@ internal sealed class ScheduleReports(string job, long token, ILogger log, Sched
     {
         _ when record.Begun - now > MostSkew => $"The scheduled job '{_name}' has already run for {TextOf(record.Begun)}, which is in this "
             + "replica's future. Check the replicas' clocks.",
+        { Last: { Result: RunResult.Failed, Error: null } last } =>
+            $"The scheduled job '{_name}' lost its replica in its run for {TextOf(last.Due)}, which is repeated.",
         { Last: { Result: RunResult.Failed } last } =>
             $"The scheduled job '{_name}' failed with {last.Error} in its run for {TextOf(last.Due)}, which is repeated.",
         { Last: { Result: RunResult.Abandoned } last } =>

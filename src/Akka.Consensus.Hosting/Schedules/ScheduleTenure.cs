@@ -77,8 +77,9 @@ internal sealed class ScheduleTenure(RegisteredJob job, LockHandle held, Schedul
 
         if (job.Plan.Step(record, Now, held.Token.Value, isRequested: _requester is not null) is not { } next)
         {
-            reports.Idle(record);
-            await SleepAsync(TimeUntil(record.Next), leaving).ConfigureAwait(false);
+            // A read of the request may have stalled.
+            reports.Show(record, Now);
+            await SleepAsync(TimeUntil(SchedulePlan.WakeAt(record, Now)), leaving).ConfigureAwait(false);
             return;
         }
 
@@ -86,8 +87,8 @@ internal sealed class ScheduleTenure(RegisteredJob job, LockHandle held, Schedul
         if (!await store.TryStoreAsync(next, takesRequest, ended).ConfigureAwait(false))
             return;
         reports.Stored(record, next, takesRequest ? _requester : null, Now);
-        if (next.Open is { Token: not null } attempt && await AttemptAsync(attempt, ended).ConfigureAwait(false) is { } failed)
-            await SleepAsync(SchedulePlan.PauseBefore(failed), leaving).ConfigureAwait(false);
+        if (next.Open is { Token: not null } attempt)
+            await AttemptAsync(attempt, ended).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -101,8 +102,7 @@ internal sealed class ScheduleTenure(RegisteredJob job, LockHandle held, Schedul
     }
 
     /// <summary>Calls the job, and stores how it ended.</summary>
-    /// <returns>The run, if it has failed and is to be repeated.</returns>
-    private async Task<OpenRun?> AttemptAsync(OpenRun attempt, CancellationToken ended)
+    private async Task AttemptAsync(OpenRun attempt, CancellationToken ended)
     {
         var (failure, isInterrupted) = ended.IsCancellationRequested || held.State == LockState.Lost
             ? (null, true)
@@ -123,10 +123,7 @@ internal sealed class ScheduleTenure(RegisteredJob job, LockHandle held, Schedul
             // The next attempt needs a new grant, and so a higher token.
             if (failure is StaleTokenException)
                 ExceptionDispatchInfo.Throw(failure);
-            return isInterrupted || failure is null ? null : next.Open;
         }
-
-        return null;
     }
 
     /// <remarks>

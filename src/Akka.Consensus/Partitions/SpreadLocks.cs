@@ -102,8 +102,11 @@ internal sealed class SpreadLocks : ISpreadWorker
             await work(holding.Token).ConfigureAwait(false);
             return holding.IsCancellationRequested;
         }
-        catch (OperationCanceledException) when (holding.IsCancellationRequested)
+        catch (Exception ending) when (holding.IsCancellationRequested)
         {
+            // Some clients report a cancellation with an exception of their own. As a failure, it would reset the pause between moves.
+            if (ending is not OperationCanceledException)
+                _locks.Client.Log.Info(ending, "The work under '{0}' ended with an exception when it was asked to move.", _name);
             return true;
         }
         finally

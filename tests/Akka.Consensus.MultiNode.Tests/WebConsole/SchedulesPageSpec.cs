@@ -26,7 +26,7 @@ public sealed class SchedulesPageSpec : OneVoterConsole
         using var host = builder.Build();
         await host.StartAsync();
         await Site.UntilShownAsync("schedules", Name, "0 2 29 2 *", "Europe/Berlin", "idle", "-02-29T01:00:00Z", RunNow);
-        var next = (DateTimeOffset)(await Site.JsonAsync("schedules"))[0]!["next"]!;
+        var next = (DateTimeOffset)(await Site.JsonAsync("schedules?"))[0]!["next"]!;
 
         Assert.Contains("Requested a run of", (await Site.ConfirmAsync(RunNow)).Text, StringComparison.Ordinal);
 

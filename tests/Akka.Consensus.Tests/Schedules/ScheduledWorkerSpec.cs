@@ -168,6 +168,17 @@ public sealed class ScheduledWorkerSpec
     });
 
     [Fact]
+    public void A_change_of_the_holder_should_not_shorten_the_pauses_between_attempts() => Run(async (sim, jobs) =>
+    {
+        jobs.Work = (call, _) => throw new StaleTokenException("orders", call.Run.Token, new(call.Run.Token.Value + 1), reset: "");
+        jobs.Start("a", Hourly);
+        jobs.Start("b", Hourly);
+        await SkipToAsync(sim, "01-01 01:30");
+        Assert.Equal(SchedulePlan.MaxFailures, jobs.Calls.DistinctBy(call => call.Run.Token).Count());
+        Assert.InRange(jobs.Calls[^1].StartedAt, At("01-01 01:04"), At("01-01 01:06"));
+    });
+
+    [Fact]
     public void A_job_that_kills_its_process_should_be_abandoned_too() => Run(async (sim, jobs) =>
     {
         var a = jobs.Start("a", "1 0 * * *");
@@ -175,6 +186,8 @@ public sealed class ScheduledWorkerSpec
         for (var calls = 1; calls <= SchedulePlan.MaxFailures; calls++)
         {
             await sim.UntilAsync("it runs", () => jobs.Calls.Count == calls);
+            var listed = await new ConsensusCommands(a.Locks).RunAsync("schedules");
+            Assert.Contains(calls == 1 ? "0 failing" : "1 failing", listed[^1], StringComparison.Ordinal);
             a.Restart();
         }
 

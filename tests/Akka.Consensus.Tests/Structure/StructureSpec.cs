@@ -32,7 +32,7 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Sessions", "Driver"],
             ["StateMachines"],
             ["Locks"],
-            ["Replica", "Migrations", "Downing", "Partitions"],
+            ["Replica", "Migrations", "Downing", "Partitions", "Schedules"],
             ["Leader"],
             ["AtomicCommit", "Administration"],
             ["Authorization"],
