@@ -106,7 +106,7 @@ internal sealed class SpreadLocks : ISpreadWorker
         {
             // Some clients report a cancellation with an exception of their own. As a failure, it would reset the pause between moves.
             if (ending is not OperationCanceledException)
-                _locks.Client.Log.Info(ending, "The work under '{0}' ended with an exception when it was asked to move.", _name);
+                _locks.Client.Log.Info("The work under '{0}' threw {1} when it was asked to move.", _name, ending.GetType().Name);
             return true;
         }
         finally
