@@ -102,11 +102,12 @@ public abstract class SeatSpec : TestBed
         var replica = await StartAsync();
         await using var held = await replica.Locks.Get("held").AcquireAsync(Patience);
 
-        Execute($"DELETE FROM journal WHERE {OfAcceptor} AND sequence_number > 2");
+        LoseRows($"{OfAcceptor} AND sequence_number > 2");
 
         var token = await replica.TokenAsync();
         Assert.False(held.Lost.IsCancellationRequested);
-        await UntilAsync(() => replica.Log.Any(line => line.Contains("has lost commits", StringComparison.Ordinal)));
+        await UntilAsync(() => replica.Log.Any(line => line.Contains("has lost commits", StringComparison.Ordinal)),
+            () => string.Join('\n', replica.Log));
         var number = replica.Keeper.Read(holder => holder.View.Table.Loss!.NoticedIn);
         await replica.DisposeAsync();
         await using (var next = await StartAsync())
@@ -132,7 +133,7 @@ public abstract class SeatSpec : TestBed
             await UntilAsync(async () => await first.TokenAsync() > 0
                 && first.Keeper.Read(seat => seat.Repair.Snapshots.Whole()) is [_]);
             Execute("DELETE FROM snapshot");
-            Execute("DELETE FROM journal");
+            LoseRows("1 = 1");
             await UntilAsync(() => first.Log.Any(line => line.Contains("retention", StringComparison.Ordinal)));
         }
 
@@ -239,6 +240,9 @@ public abstract class SeatSpec : TestBed
 
     /// <summary>Runs a statement, and returns its first value.</summary>
     protected abstract object? Execute(string sql);
+
+    /// <summary>Deletes rows of the journal at one moment, as a failover does, although a replica is writing.</summary>
+    protected virtual void LoseRows(string condition) => Execute($"DELETE FROM journal WHERE {condition}");
 
     protected abstract void RefuseInserts();
 
@@ -375,6 +379,10 @@ public sealed class PostgresSeatSpec(PostgresServer server) : SeatSpec
     }
 
     protected override object? Execute(string sql) => server.Execute(_database, sql);
+
+    // A DELETE alone would leave a row that is inserted while it runs. The newest row would survive, as it does in a clean-up job.
+    protected override void LoseRows(string condition) =>
+        Execute($"BEGIN; LOCK journal IN EXCLUSIVE MODE; DELETE FROM journal WHERE {condition}; COMMIT");
 
     protected override void RefuseInserts() => Execute("ALTER TABLE journal ADD CONSTRAINT refuse CHECK (false) NOT VALID");
 
