@@ -18,6 +18,10 @@ internal sealed class ScheduleReports(string job, long token, ILogger log, Sched
     // More than clocks differ that are set from a time server.
     private const long MostSkew = 10 * 60 * 1000;
 
+    // A job that is due every few seconds may well be late by some occurrences.
+    private const long MostDelay = 10 * 60 * 1000;
+
+    private readonly object _longRun = new();
     private readonly string _name = Printable.Text(job);
     private bool _isAnnounced;
     private bool _isStalled;
@@ -50,9 +54,20 @@ internal sealed class ScheduleReports(string job, long token, ILogger log, Sched
             ScheduleLog.Skipped(log, _name, TextOf(before.Next), TextOf(after.Open?.Due ?? after.Next));
     }
 
+    /// <summary>The worker is about to be called. It has no time limit, so one that hangs would stop the job unnoticed.</summary>
+    public void Begun(OpenRun attempt, long? next, Func<long> clock)
+    {
+        if (next is not { } due)
+            return;
+        var lateAt = Math.Max(due, attempt.StartedAt) + MostDelay;
+        problems.Report(_longRun, $"The scheduled job '{_name}' is still in its run for {TextOf(attempt.Due)}, which holds up the one "
+            + $"for {TextOf(due)}.", applies: () => clock() > lateAt);
+    }
+
     /// <summary>The worker has returned or thrown.</summary>
     public void Ended(OpenRun attempt, Exception? failure, bool isInterrupted)
     {
+        problems.Clear(_longRun);
         instruments.Ended(hasThrown: failure is not null, isInterrupted);
         if (isInterrupted)
             ScheduleLog.Interrupted(log, _name, TextOf(attempt.Due), failure is OperationCanceledException ? null : failure);

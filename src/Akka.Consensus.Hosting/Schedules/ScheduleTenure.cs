@@ -104,6 +104,7 @@ internal sealed class ScheduleTenure(RegisteredJob job, LockHandle held, Schedul
     /// <summary>Calls the job, and stores how it ended.</summary>
     private async Task AttemptAsync(OpenRun attempt, CancellationToken ended)
     {
+        reports.Begun(attempt, store.Record!.Next, () => Now);
         var (failure, isInterrupted) = ended.IsCancellationRequested || held.State == LockState.Lost
             ? (null, true)
             : await CallAsync(attempt).ConfigureAwait(false);

@@ -18,9 +18,10 @@ internal sealed class WorkerProblems(ClientRuntime runtime)
         get
         {
             var now = runtime.Now;
-            List<string> texts;
+            List<Problem> present;
             lock (_gate)
-                texts = [.. _problems.Values.Where(one => one.From <= now && now < one.Until).Select(one => one.Text)];
+                present = [.. _problems.Values.Where(one => one.From <= now && now < one.Until)];
+            List<string> texts = [.. present.Where(one => one.Applies?.Invoke() ?? true).Select(one => one.Text)];
             var shown = string.Join(' ', texts.Order(StringComparer.Ordinal).Take(MaxShown));
             var others = texts.Count > MaxShown ? $" Further problems of workers: {texts.Count - MaxShown}." : "";
             return texts.Count == 0 ? null : shown + others;
@@ -35,10 +36,11 @@ internal sealed class WorkerProblems(ClientRuntime runtime)
     /// <param name="text">Complete sentences that name the worker. A health endpoint may be public, so they contain no data.</param>
     /// <param name="after">How long after its first report the problem begins to count.</param>
     /// <param name="lifetime">When it ends by itself, unless an earlier report lasts longer; null for never.</param>
-    public void Report(object key, string text, TimeSpan after = default, TimeSpan? lifetime = null)
+    /// <param name="applies">A further condition, which each reader evaluates; null for none.</param>
+    public void Report(object key, string text, TimeSpan after = default, TimeSpan? lifetime = null, Func<bool>? applies = null)
     {
-        var now = runtime.Now;
-        var problem = new Problem(PlainText.Shorten(Printable.Text(text), MaxLength), now + after, now + lifetime ?? TimeSpan.MaxValue);
+        var (now, shown) = (runtime.Now, PlainText.Shorten(Printable.Text(text), MaxLength));
+        var problem = new Problem(shown, now + after, now + lifetime ?? TimeSpan.MaxValue, applies);
         lock (_gate)
         {
             _problems[key] = _problems.TryGetValue(key, out var earlier) && now < earlier.Until
@@ -53,5 +55,5 @@ internal sealed class WorkerProblems(ClientRuntime runtime)
             _problems.Remove(key);
     }
 
-    private readonly record struct Problem(string Text, TimeSpan From, TimeSpan Until);
+    private readonly record struct Problem(string Text, TimeSpan From, TimeSpan Until, Func<bool>? Applies);
 }

@@ -5,6 +5,7 @@ using Akka.Consensus.Fencing;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Inspection;
 using Akka.Consensus.Names;
+using Akka.Consensus.Partitions;
 using Akka.Consensus.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
@@ -168,6 +169,25 @@ public sealed class ScheduledWorkerSpec
     });
 
     [Fact]
+    public void Health_should_name_a_run_that_holds_up_the_next_occurrence() => Run(async (sim, jobs) =>
+    {
+        jobs.Work = (call, time) => Task.Delay(call.Due.Hour == 1 ? 2.5 * Hour : Hour / 10, time, call.Cancellation);
+        var a = jobs.Start("a", Hourly, missed: MissedOccurrences.All);
+        await SkipToAsync(sim, "01-01 02:09");
+        Assert.Null(ProblemsOf(a));
+        await SkipToAsync(sim, "01-01 02:11");
+        Assert.Equal("The scheduled job 'job' is still in its run for 2030-01-01T01:00:00Z, which holds up the one for "
+            + "2030-01-01T02:00:00Z.", ProblemsOf(a));
+
+        // The runs that catch up are late, but short.
+        await SkipToAsync(sim, "01-01 03:33");
+        Assert.Equal(2, jobs.Calls[^1].Due.Hour);
+        Assert.Null(ProblemsOf(a));
+        await SkipToAsync(sim, "01-01 03:59");
+        Assert.Null(ProblemsOf(a));
+    });
+
+    [Fact]
     public void A_change_of_the_holder_should_not_shorten_the_pauses_between_attempts() => Run(async (sim, jobs) =>
     {
         jobs.Work = (call, _) => throw new StaleTokenException("orders", call.Run.Token, new(call.Run.Token.Value + 1), reset: "");
@@ -304,6 +324,8 @@ public sealed class ScheduledWorkerSpec
         for (var number = 0; number < count; number++)
             services.AddScheduledWorker<JobHistory.Worker>($"job-{number}", cron);
     }
+
+    private static string? ProblemsOf(SimulatedProcess process) => WorkerProblems.Of(process.Locks)!.Text;
 
     private static DateTimeOffset At(string time) => DateTimeOffset.Parse($"2030-{time}Z", CultureInfo.InvariantCulture);
 
