@@ -9,7 +9,7 @@ namespace Akka.Consensus.Core.Client;
 /// </summary>
 internal sealed class CommandQueues(ClientSettings settings)
 {
-    // After a refusal the limit rises by one for this many results.
+    // The limit of a slow state machine rises by one for this many results. Another's rises with each, and so doubles in a round trip.
     private const double ResultsToRise = 16;
 
     // Only state machines with commands that wait or are in flight.
@@ -26,6 +26,15 @@ internal sealed class CommandQueues(ClientSettings settings)
         public double Limit { get; set; } = limit;
 
         public TimeSpan NotBefore { get; set; }
+
+        /// <summary>Whether a command in flight has ended, other than by a refusal as too many.</summary>
+        public bool HasEnded { get; set; }
+
+        /// <summary>
+        /// Whether it has refused a command after that. Earlier refusals say nothing about its speed, because a state machine refuses all
+        /// commands while it starts, as each map does at its first write.
+        /// </summary>
+        public bool IsSlow { get; set; }
     }
 
     private int MaxInFlight => Math.Max(1, 3 * settings.MaxUnanswered / 4);
@@ -59,7 +68,7 @@ internal sealed class CommandQueues(ClientSettings settings)
     {
         var queue = _queues[NameOf(command)];
         (queue.InFlight, _inFlight) = (queue.InFlight - 1, _inFlight - 1);
-        queue.Limit = Math.Max(1, queue.InFlight);
+        (queue.Limit, queue.IsSlow) = (Math.Max(1, queue.InFlight), queue.HasEnded);
         if (queue.InFlight == 0)
             queue.NotBefore = now + settings.MinBackoff;
         queue.Waiting.Add(command.Id, command);
@@ -70,13 +79,13 @@ internal sealed class CommandQueues(ClientSettings settings)
     {
         var queue = _queues[NameOf(command)];
         if (!queue.Waiting.Remove(command.Id))
-            (queue.InFlight, _inFlight, queue.Limit) = (queue.InFlight - 1, _inFlight - 1, Raised(queue.Limit));
+            (queue.InFlight, _inFlight, queue.Limit, queue.HasEnded) = (queue.InFlight - 1, _inFlight - 1, Raised(queue), true);
         Invariant.Require(queue.InFlight >= 0 && queue.InFlight <= _inFlight, "Each command in flight is counted once.");
         if (queue.InFlight == 0 && queue.Waiting.Count == 0)
             _queues.Remove(NameOf(command));
     }
 
-    private double Raised(double limit) => Math.Min(MaxOfOne, limit + 1 / ResultsToRise);
+    private double Raised(Queue queue) => Math.Min(MaxOfOne, queue.Limit + (queue.IsSlow ? 1 / ResultsToRise : 1));
 
     private static string NameOf(ClientOperation command) => ((ApplyCommand)command.Body).StateMachine;
 }

@@ -40,6 +40,25 @@ public sealed class CommandQueuesSpec
         Assert.Equal(first[1].Body, Sent()[0].Body);
     }
 
+    [Fact(DisplayName = "A state machine that refuses all commands while it starts should then get twice as many in each round trip")]
+    public void Refusals_before_the_first_result_should_not_slow_a_burst()
+    {
+        RefuseAll(Begin(commands: 100));
+
+        Assert.Equal([1, 2, 4, 4], CountRoundTrips(4));
+    }
+
+    [Fact(DisplayName = "A state machine that refuses commands after a result should get more of them only slowly")]
+    public void Refusals_after_a_result_should_slow_a_burst()
+    {
+        RefuseAll(Begin(commands: 100));
+        CountRoundTrips(1);
+
+        RefuseAll(Sent());
+
+        Assert.Equal([1, 2, 2, 2], CountRoundTrips(4));
+    }
+
     [Fact(DisplayName = "A command that is never answered should not keep locks out of the window for ever")]
     public void An_unanswered_command_should_be_given_up_for_locks()
     {
@@ -69,6 +88,27 @@ public sealed class CommandQueuesSpec
         var open = Commands().OfType<OpenSession>().Single();
         _client.Receive(_now, Leader, new SessionOpened(Session, open.Nonce), _effects);
         return Sent();
+    }
+
+    private void RefuseAll(List<SessionRequest> requests)
+    {
+        requests.ForEach(request => Answer(request, new NoSuchStateMachine(Refusal.Busy)));
+        _now += Settings.MinBackoff;
+    }
+
+    /// <summary>Answers all commands that leave, several times.</summary>
+    /// <returns>How many have left each time.</returns>
+    private List<int> CountRoundTrips(int times)
+    {
+        List<int> counts = [];
+        while (counts.Count < times)
+        {
+            var sent = Sent();
+            sent.ForEach(request => Answer(request, new CommandFailed()));
+            counts.Add(sent.Count);
+        }
+
+        return counts;
     }
 
     private void Acquire() => _client.Acquire(_now, ++_operation, new Acquire("lock", Waits: false),
