@@ -1,7 +1,6 @@
-using Akka.Consensus.Locks;
 using Akka.Consensus.Feeds;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Maps;
-using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Paxos;
 using Akka.Consensus.TestKit;
 using Google.Protobuf;
@@ -39,7 +38,7 @@ public sealed class InterruptedListSpec
         await AssertAllAreNewAsync(sim, () => Task.FromResult((_map, _epoch) = ("restored", 1)));
     });
 
-    private static Task FillAsync(ConsensusSimulation sim, string map, IEnumerable<string> keys, char letter) =>
+    private static Task<long[]> FillAsync(ConsensusSimulation sim, string map, IEnumerable<string> keys, char letter) =>
         Task.WhenAll(keys.Select(key => sim.Process("writer").Map(map).PutAsync(key, Enumerable.Repeat((byte)letter, 16_000).ToArray())));
 
     private async Task AssertAllAreNewAsync(ConsensusSimulation sim, Func<Task> afterFirstPage)
