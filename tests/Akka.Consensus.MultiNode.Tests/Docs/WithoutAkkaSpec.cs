@@ -19,7 +19,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.Docs;
 
-/// <summary><c>AddConsensus</c>, and the jobs of docs/start/without-akka.md. <c>.ci/packages</c> runs its program.</summary>
+/// <summary><c>AddConsensus</c>, as docs/start/without-akka.md describes it. <c>.ci/packages</c> runs the README's program.</summary>
 public sealed class WithoutAkkaSpec : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
@@ -112,10 +112,10 @@ public sealed class WithoutAkkaSpec : IDisposable
     [Fact]
     public async Task A_flag_and_the_probes_should_work_without_a_database_and_before_the_routes_of_the_application()
     {
-        await using var app = Build("Testing", "Development=true Maps=jobs", connectionString: null, UsualJobs.Flags.AddTo);
+        await using var app = Build("Testing", "Development=true Maps=jobs", connectionString: null, Flags.AddTo);
         app.Run(Results.Unauthorized().ExecuteAsync);
         await app.StartAsync();
-        var flags = app.Services.GetRequiredService<UsualJobs.Flags>();
+        var flags = app.Services.GetRequiredService<Flags>();
         await UntilAsync(() => flags.IsOn("new-checkout") == false);
 
         await new TypedMap<bool>(app.Services.GetRequiredKeyedService<IReplicatedMap>("flags")).PutAsync("new-checkout", true, Patience);
@@ -148,7 +148,7 @@ public sealed class WithoutAkkaSpec : IDisposable
         foreach (var (name, limit) in new[] { ("old", 3), ("new", 7) })
         {
             for (var i = 0; i < 10; i++)
-                sim.Process(name).Run(p => UsualJobs.LimitAsync(p.Locks, limit, _ => CallAsync(name == "old" ? end.Task : null)));
+                sim.Process(name).Run(p => CallAsync(p.Locks, limit, name == "old" ? end.Task : null));
             await sim.AdvanceAsync(TimeSpan.FromSeconds(1));
             Assert.Equal(3, calls);
         }
@@ -158,10 +158,11 @@ public sealed class WithoutAkkaSpec : IDisposable
 
         Assert.Equal(10 + 7, calls);
 
-        Task CallAsync(Task? until)
+        async Task CallAsync(IReplicatedLocks locks, int limit, Task? until)
         {
+            await using var held = await locks.GetSemaphore("provider", 1_000_000, count: 1_000_000 / limit).AcquireAsync();
             calls++;
-            return until ?? new TaskCompletionSource().Task;
+            await (until ?? new TaskCompletionSource().Task);
         }
     });
 

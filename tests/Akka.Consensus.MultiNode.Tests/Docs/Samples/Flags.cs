@@ -5,23 +5,20 @@ using Microsoft.Extensions.Hosting;
 
 namespace Manual;
 
-internal static partial class UsualJobs
+// sample begin
+internal sealed class Flags([FromKeyedServices("flags")] IReplicatedMap map) : BackgroundService
 {
-    // sample begin
-    internal sealed class Flags([FromKeyedServices("flags")] IReplicatedMap map) : BackgroundService
+    private volatile IReadOnlyDictionary<string, bool>? _flags;
+
+    public bool? IsOn(string flag) => _flags?.GetValueOrDefault(flag);     // null until the flags were first read
+
+    public static void AddTo(IServiceCollection services) =>
+        services.AddSingleton<Flags>().AddHostedService(provider => provider.GetRequiredService<Flags>());
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        private volatile IReadOnlyDictionary<string, bool>? _flags;
-
-        public bool? IsOn(string flag) => _flags?.GetValueOrDefault(flag);     // null until the flags were first read
-
-        public static void AddTo(IServiceCollection services) =>
-            services.AddSingleton<Flags>().AddHostedService(provider => provider.GetRequiredService<Flags>());
-
-        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-        {
-            await foreach (var flags in new TypedMap<bool>(map).MirrorAsync("", stoppingToken))
-                _flags = flags;
-        }
+        await foreach (var flags in new TypedMap<bool>(map).MirrorAsync("", stoppingToken))
+            _flags = flags;
     }
-    // sample end
 }
+// sample end

@@ -16,11 +16,13 @@ public sealed class WebApplicationSample
     public async Task Each_request_gets_a_higher_token()
     {
         await using var factory = new WebApplicationFactory<Program>();
-        HttpClient client = factory.WithWebHostBuilder(host => host.UseEnvironment("Testing")).CreateClient();
+        HttpClient client = factory
+            .WithWebHostBuilder(host => host.UseEnvironment("Testing").UseSetting("Consensus:Development", "true"))
+            .CreateClient();
 
-        long first = await client.GetFromJsonAsync<long>("/token");
+        long first = await client.GetFromJsonAsync<long>("/ship");
 
-        Assert.True(await client.GetFromJsonAsync<long>("/token") > first);
+        Assert.True(await client.GetFromJsonAsync<long>("/ship") > first);
     }
     // sample end
 }

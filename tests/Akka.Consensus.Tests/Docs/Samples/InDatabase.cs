@@ -1,4 +1,4 @@
-// Packages: Akka.Consensus.Hosting, Akka.Cluster.Hosting, Akka.Persistence.Sql.Hosting
+// Packages: Akka.Consensus.Hosting, Akka.Cluster.Hosting, Akka.Persistence.Sql.Hosting, Akka.Persistence.Sql
 using Akka.Cluster.Hosting;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Manual;
 
-internal static class WithoutAkka
+internal sealed class Program
 {
     public static async Task RunAsync(string[] args)
     {
