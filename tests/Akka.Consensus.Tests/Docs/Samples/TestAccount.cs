@@ -26,11 +26,7 @@ public sealed class AccountSample
         deposit.Enlist(ada, new Deposit(amount));
 
         Assert.IsType(outcome, await deposit.ExecuteAsync(TimeSpan.FromMinutes(1)));
-
-        IAtomicTransaction audit = AtomicCommit.Get(system).Begin();        // an Ask could arrive before a slow actor has the outcome
-        audit.Enlist(ada, new GetBalance());
-        var read = Assert.IsType<Committed>(await audit.ExecuteAsync(TimeSpan.FromMinutes(1)));
-        Assert.Equal(balance, read.ResultOf<Balance>(0).Amount);
+        Assert.Equal(balance, await ada.Ask<long>(new GetBalance(), TimeSpan.FromMinutes(1)));
     }
     // sample end
 }
