@@ -1,4 +1,26 @@
-# Three nodes with mutual TLS, and a service that does its work under a lock. See "Docker Compose" in docs/operations/deploy.md.
+# Three nodes with mutual TLS, and a service that does its work under a lock.
+#
+# First create a certificate authority (CA), a certificate for each container, and the two secrets. The containers read their keys as user
+# 1654. None needs authority.key, so store that elsewhere.
+#
+#   mkdir -p certificates && cd certificates
+#   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj "/CN=our authority" -keyout authority.key -out authority.pem
+#   for name in node-1 node-2 node-3 worker; do
+#     mkdir -p $name
+#     openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$name" -addext "subjectAltName=DNS:$name" -keyout $name/key.pem -out request.pem
+#     openssl x509 -req -in request.pem -CA authority.pem -CAkey authority.key -CAcreateserial -copy_extensions copy -days 365 -out $name/certificate.pem
+#     cp authority.pem $name/
+#   done
+#   sudo chown 1654 */key.pem
+#   cd ..
+#   (umask 077; for name in GROUP_KEY OPERATOR_SECRET; do echo "AKKA_CONSENSUS_$name=$(openssl rand -base64 32)"; done > .env)
+#
+# Then start the containers. Docker before version 23 needs "export DOCKER_BUILDKIT=1".
+#
+#   docker compose up -d --build
+#   docker compose exec node-1 akka-consensus cluster show
+#   docker compose up -d --scale worker=3       # one works, and the others wait for the lock
+#   docker compose down                         # keeps the volumes; -v removes them
 
 x-common: &common
   build:
@@ -24,8 +46,8 @@ x-tls: &tls
 # Without them, any client could vote and force-release locks.
 x-voter: &voter
   <<: *tls
-  AKKA_CONSENSUS_GROUP_KEY: ${AKKA_CONSENSUS_GROUP_KEY:?create one as docs/operations/deploy.md says}
-  AKKA_CONSENSUS_OPERATOR_SECRET: ${AKKA_CONSENSUS_OPERATOR_SECRET:?create one as docs/operations/deploy.md says}
+  AKKA_CONSENSUS_GROUP_KEY: ${AKKA_CONSENSUS_GROUP_KEY:?create one as the top of docker-compose.yml says}
+  AKKA_CONSENSUS_OPERATOR_SECRET: ${AKKA_CONSENSUS_OPERATOR_SECRET:?create one as the top of docker-compose.yml says}
 
 x-node: &node
   <<: *common

@@ -13,9 +13,6 @@ public sealed partial class DocsSpec
 {
     private const string Quotation = "// From ";
 
-    // Petabridge.Cmd is not a dependency of this repository.
-    private const string Uncompiled = "// Not compiled. Packages: Petabridge.Cmd.Host\n";
-
     private static readonly string Root = Repository.Root;
 
     private static readonly string[] TopFolders = ["src", "tests", "docs", "hocon", ".ci"];
@@ -41,16 +38,12 @@ public sealed partial class DocsSpec
     {
         var compiled = SampleFolders.SelectMany(folder => Find(folder, "*.cs")).Select(SampleIn).ToHashSet(StringComparer.Ordinal);
 
-        var shown = Blocks.Except(BlocksWith(Quotation)).Except(BlocksWith(Uncompiled)).ToHashSet(StringComparer.Ordinal);
+        var shown = Blocks.Except(BlocksWith(Quotation)).ToHashSet(StringComparer.Ordinal);
 
         Assert.All(shown, sample => Assert.StartsWith("// Packages: ", sample, StringComparison.Ordinal));
         Assert.Empty(shown.Except(compiled));
         Assert.Empty(compiled.Except(shown));
     }
-
-    [Fact(DisplayName = "The one block that is not compiled should use nothing of this library")]
-    public void The_uncompiled_block_should_not_use_this_library() =>
-        Assert.DoesNotContain("Akka.Consensus", Assert.Single(BlocksWith(Uncompiled)), StringComparison.Ordinal);
 
     [Fact(DisplayName = "What the manual quotes from a file should be in that file")]
     public void A_quotation_should_be_in_its_file()

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Docs;
 
-/// <summary>The half of the manual's palette that calls this library runs against a group.</summary>
+/// <summary>The manual's backend of a palette runs against a group.</summary>
 public sealed class PaletteSampleSpec : IAsyncLifetime
 {
     private readonly IHost _host = TestHost.Create(akka => akka
