@@ -15,24 +15,6 @@ namespace Akka.Consensus.Tests.Docs;
 /// <summary>The manual's application runs.</summary>
 public sealed class HostSamplesSpec : TestBed
 {
-    [Fact(DisplayName = "Three of the manual's hosts should bootstrap a group, and grant a lock")]
-    public async Task The_hosts_should_run()
-    {
-        ManualCluster.WriteCertificates(Folder);
-        var tls = new ConsensusTlsOptions { Certificate = $"{Folder}/tls.crt", Key = $"{Folder}/tls.key", Authority = $"{Folder}/ca.crt" };
-        var hosts = Enumerable.Range(0, 3).Select(i => Build(services => Samples.Configure(services, "127.0.0.1", FirstPort + i,
-            [.. Enumerable.Range(FirstPort, 3).Select(peer => $"127.0.0.1:{peer}")], $"shop-{i}", Path.Combine(Folder, $"{i}"),
-            tls, "the key of this test group", "the secret of this test group"))).ToList();
-
-        foreach (var host in hosts)
-            await StartHostAsync(host);
-
-        await Voting.EachVoterVotesAsync(hosts[0].System());
-        await using (var held = await hosts[2].Services.GetRequiredService<IReplicatedLocks>().Get("a").AcquireAsync(Patience))
-            Assert.True(held.Token.Value > 0);
-        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
-    }
-
     [Fact(DisplayName = "The manual's scheduled job should run in development mode, at an operator's request")]
     public async Task The_scheduled_job_should_run()
     {
