@@ -24,7 +24,7 @@ public sealed class LaptopSpec
 
         folder.Delete(recursive: true);
 
-        LoggedProcess Start(int replica) => LoggedProcess.Start("env", $"--chdir={folder}",
-            "dotnet", typeof(LaptopSpec).Assembly.Location, Command, "--environment=Development", $"--urls=http://127.0.0.1:{port + replica}");
+        LoggedProcess Start(int replica) => LoggedProcess.Start("env", $"--chdir={folder}", "dotnet",
+            typeof(LaptopSpec).Assembly.Location, Command, "--environment=Development", $"--urls=http://127.0.0.1:{port + replica}");
     }
 }
