@@ -385,7 +385,7 @@ internal static class HelpTexts
           akka-consensus compare                                          all five, in less than five minutes
           akka-consensus compare --strategies backups,paxos --lose-disk   two of them; the killed node loses its folder, too
           akka-consensus compare --delay 30ms                             as if the copies were in different datacenters
-          akka-consensus compare --report table.html                      also one page with charts
+          akka-consensus compare --report table.html                      also as an HTML page
 
         Ctrl+C stops the run and prints the results so far. Exit codes: 0 every cell was measured; 1 a cell is missing; 64 invalid usage.
         """;

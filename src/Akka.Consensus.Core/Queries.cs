@@ -19,7 +19,7 @@ internal abstract record Query(ClientId Client, long Id, bool IsLinearizable) : 
 
     /// <summary>
     /// For a query on behalf of watches: the number of the client's feed; 0 for any other. A node holds one query of a feed, and answers
-    /// it when a later one arrives. A node of 1.0 ignores the number.
+    /// it when a later one arrives.
     /// </summary>
     public long Feed { get; init; }
 

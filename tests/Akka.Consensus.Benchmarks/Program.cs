@@ -46,7 +46,6 @@ if (args is [Member.Command, var setup])
 
 var seconds = Numbers.Option("--seconds", "How long each load is measured.", 5, 1, 600);
 var rounds = Numbers.Option("--rounds", "How often each system is started and measured.", 3, 1, 100);
-var picture = new Argument<FileInfo>("FILE") { Description = "The PNG file to write." };
 
 var peers = new Command("peers", "Measure Akka.Consensus, etcd, ZooKeeper and dotNext in turn, three members each.") { seconds, rounds };
 peers.SetAction((parsed, stop) => PeerComparison.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
@@ -91,9 +90,6 @@ database.SetAction(async (parsed, stop) =>
 });
 peers.Add(database);
 
-var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };
-scaling.SetAction((parsed, stop) => Scaling.RunAsync(parsed.GetRequiredValue(picture), parsed.GetValue(seconds), stop));
-
 var mebibytes = Numbers.Option("--mebibytes", "The size of the large states.", 100, 10, 120);
 var part = new Option<string>("--only") { Description = "Run one part." }.AcceptOnlyFromAmong("busy", "json", "map", "heap");
 var machines = new Command("state-machines", "Measure how long a lock waits beside a busy or a large state machine.") { mebibytes, part };
@@ -111,13 +107,13 @@ micro.SetAction(_ =>
 {
     var config = DefaultConfig.Instance.AddJob(Job.ShortRun.WithToolchain(InProcessEmitToolchain.Instance))
         .WithArtifactsPath(Path.Combine(AppContext.BaseDirectory, "results"));
-    var summaries = BenchmarkRunner.Run(typeof(Scaling).Assembly, config);
+    var summaries = BenchmarkRunner.Run(typeof(BankCommand).Assembly, config);
     return summaries.All(s => !s.HasCriticalValidationErrors && s.Reports.All(r => r.Success)) ? ExitCodes.Success : ExitCodes.Failure;
 });
 
 var root = new RootCommand("The benchmarks of Akka.Consensus, for Linux.")
 {
-    peers, BankCommand.Create(), scaling, machines, console, breadth, micro,
+    peers, BankCommand.Create(), machines, console, breadth, micro,
 };
 
 // After Ctrl+C, a benchmark needs time to stop its members and its database.

@@ -13,7 +13,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
 /// What scripts, configurations and dashboards rely on, and no analyzer sees. <c>released.txt</c> records it, so that nothing goes by
-/// accident. A program that follows the manual of 1.0 must keep working: delete a line that it needs only where users gain, and put the
+/// accident. A program that follows the manual of 2.0 must keep working: delete a line that it needs only where users gain, and put the
 /// upgrade step into the changelog. Any other line may be deleted freely. For a release, run this spec with AKKA_CONSENSUS_RELEASE=1,
 /// which appends what is new.
 /// </summary>

@@ -22,7 +22,7 @@ internal static class CompareCommand
         // With more, a round trip would come too near to the election timeout.
         var delay = Duration.Option("--delay", "How long a message takes from one copy to another, as between datacenters.",
             usual: default, least: default, most: new Duration(TimeSpan.FromMilliseconds(100)));
-        var report = new Option<string>("--report") { Description = "Write a page with the table and charts.", HelpName = "FILE" };
+        var report = new Option<string>("--report") { Description = "Write the table as an HTML page.", HelpName = "FILE" };
         var json = ClusterQuery.JsonOption();
         var command = new Command("compare", "Measure replication strategies, and compare the results with published claims.")
         {

@@ -17,7 +17,7 @@ internal sealed record LockQuery(ClientId Client, long Id, string? Name, string 
     /// </summary>
     public bool IsCompact { get; init; }
 
-    /// <summary>Whether the answer should have <see cref="LockQueryAnswer.Unheld"/>. A node of 1.0 ignores it.</summary>
+    /// <summary>Whether the answer should have <see cref="LockQueryAnswer.Unheld"/>.</summary>
     public bool WantsUnheld { get; init; }
 
     /// <summary>The listing ends before the first name that does not begin with this. A node of 2.0 ignores it, and lists more.</summary>
@@ -42,7 +42,7 @@ internal sealed record QueueQuery(ClientId Client, long Id, string Name, bool Is
 internal sealed record EventQuery(ClientId Client, long Id, EventPosition? After, string? Name, bool IsLinearizable)
     : Query(Client, Id, IsLinearizable)
 {
-    /// <summary>Only events whose lock this <see cref="NameFilter"/> passes; null for all. A node of 1.0 ignores it.</summary>
+    /// <summary>Only events whose lock this <see cref="NameFilter"/> passes; null for all.</summary>
     public Value? Filter { get; init; }
 
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name))

@@ -31,8 +31,8 @@ internal sealed record Reconfigure(Membership Next, bool IsStopSign) : Command
 internal sealed record BeginEpoch(int Epoch) : Command
 {
     /// <summary>
-    /// Not 0, because the data of a group that was restored before 2.0 has tokens of epoch 1. Not higher, because 1.0 must be able to
-    /// restore a new group's backup, and then uses epoch 1.
+    /// Not 0, because the data of a group that was restored before 2.0 has tokens of epoch 1. It cannot change, because groups of 2.0
+    /// have begun in it.
     /// </summary>
     public const int Usual = 1;
 

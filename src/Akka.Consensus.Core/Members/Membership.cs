@@ -115,8 +115,8 @@ internal sealed record Membership
     /// <param name="round">Orders the attempts to bootstrap. Each attempt is another group, even with the same voters.</param>
     /// <param name="voters">The first voters, with their journals.</param>
     /// <remarks>
-    /// Each first voter computes this entry, and pledges are compared by <see cref="Group"/> alone. So it must be the entry that 1.0
-    /// computes, with the format of 1.0. The first leader raises that.
+    /// Each first voter computes this entry, and pledges are compared by <see cref="Group"/> alone. So it must be the entry that 2.0
+    /// computes, which has format 4. The first leader raises that.
     /// </remarks>
     public static Membership First(long round, IEnumerable<Member> voters)
     {

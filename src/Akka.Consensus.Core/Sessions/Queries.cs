@@ -7,7 +7,7 @@ namespace Akka.Consensus.Core.Sessions;
 /// <param name="IsLinearizable">Whether the answer must include every change completed before the query.</param>
 internal sealed record SessionQuery(ClientId Client, long Id, SessionId After, bool IsLinearizable) : Query(Client, Id, IsLinearizable)
 {
-    /// <summary>Whether the answer should have <see cref="ListedSession.Examples"/>. A node of 1.0 ignores it.</summary>
+    /// <summary>Whether the answer should have <see cref="ListedSession.Examples"/>.</summary>
     public bool WantsExamples { get; init; }
 
     public override bool IsSound => base.IsSound && Command.IsInRange(After.Value);

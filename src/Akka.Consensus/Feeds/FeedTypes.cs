@@ -8,7 +8,7 @@ internal readonly record struct Topic(string Name, bool IsPrefix);
 
 /// <summary>The names whose changes a query asks for. The answer may have changes of other names too.</summary>
 /// <param name="Topic">Contains all the names.</param>
-/// <param name="Filter">A <see cref="Core.Support.NameFilter"/> that passes all the names; null for none. A node of 1.0 ignores it.</param>
+/// <param name="Filter">A <see cref="Core.Support.NameFilter"/> that passes all the names; null for none.</param>
 internal sealed record Selection(Topic Topic, Value? Filter = null);
 
 /// <summary>A query of a feed.</summary>

@@ -117,7 +117,7 @@ internal static class MembershipMapping
             Epoch = stamp.Epoch,
             Level = stamp.Level,
 
-            // 1.0 refuses a version that is two above its own, and tells a node with a seat by version 5.
+            // 2.0 recognizes a node with a seat by version 5 here, and reads the real version from the next field.
             Version = Math.Min(stamp.Version, stamp.IsSeated ? Versions.Fifth : Versions.Fourth),
             Format = stamp.Version >= Versions.Sixth ? stamp.Version : 0,
             GroupHasSeats = stamp is { Level: >= Versions.Sixth, GroupHasSeats: true },

@@ -28,7 +28,7 @@ public sealed class CompareSpec
             Assert.Equal(30, cells.Count);
             Assert.All(cells, c => Assert.NotNull(c.GetProperty("measured").GetString()));
             Assert.Equal(Verdicts.None, OfPaxos(ended, "data loss"));
-            Assert.Contains("<svg", await File.ReadAllTextAsync(page), StringComparison.Ordinal);
+            Assert.Contains("<table", await File.ReadAllTextAsync(page), StringComparison.Ordinal);
         }
         finally
         {

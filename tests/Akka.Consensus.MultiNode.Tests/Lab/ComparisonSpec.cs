@@ -144,8 +144,8 @@ public sealed class ComparisonSpec
         Assert.All(CellVerdicts.Of([new Measurement(Paxos)], Copies), c =>
             Assert.Equal((null, null, null), (c.Measured, c.Agrees, c.Reason)));
 
-    [Fact(DisplayName = "The report page should have a chart of each kind, and escape its texts")]
-    public void The_page_should_have_charts()
+    [Fact(DisplayName = "The report page should have a cell for each strategy and property, and escape its texts")]
+    public void The_page_should_have_each_cell()
     {
         Measurement[] all =
         [
@@ -157,7 +157,7 @@ public sealed class ComparisonSpec
 
         var page = ComparisonPage.Of(all, cells, Bands.Of(all, Copies), new(Strategy.InBarrettsTable, Copies, Observed, false));
 
-        Assert.Equal(3, page.Split("<svg").Length - 1);
+        Assert.Equal(cells.Count, page.Split("<td").Length - 1);
         Assert.DoesNotContain("<script", page, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("&lt;script&gt;", page, StringComparison.Ordinal);
     }

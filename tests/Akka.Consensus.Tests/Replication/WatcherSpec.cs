@@ -10,7 +10,7 @@ using static Akka.Consensus.Tests.Replication.MapMachine;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>A watch, with voters that forget, lag, fail, or are restored from a backup.</summary>
-/// <remarks>As in 1.0, the voters ignore filters and feeds. They answer a query that may wait only when the test lets them.</remarks>
+/// <remarks>These voters ignore filters and feeds. They answer a query that may wait only when the test lets them.</remarks>
 public sealed class WatcherSpec : IDisposable
 {
     private readonly ConcurrentQueue<Func<MapAnswer>> _next = [];

@@ -3,7 +3,7 @@ using System.Net;
 
 namespace Akka.Consensus.Cli.Lab.Compare;
 
-/// <summary>Formats the table and the charts as one page that needs no other file.</summary>
+/// <summary>Formats the table as one page that needs no other file.</summary>
 internal static class ComparisonPage
 {
     private const string Style = """
@@ -13,8 +13,6 @@ internal static class ComparisonPage
         td small { display: block; color: #555 }
         td.same { background: #eef7ee }
         td.other { background: #fdf1e3 }
-        svg { max-width: 100% }
-        svg text { font-family: system-ui, sans-serif }
         """;
 
     public static string Of(IReadOnlyList<Measurement> found, IReadOnlyList<Cell> cells, Bands bands, ComparePlan plan) => $"""
@@ -30,13 +28,6 @@ internal static class ComparisonPage
         {string.Join('\n', cells.GroupBy(c => c.Property).Select(RowOf))}
         </table>
         <p>{Text(string.Join(' ', ComparisonText.Conditions(plan, bands)))}</p>
-        <h2>Latency of a write, one client</h2>
-        {Charts.Latency(found)}
-        <h2>Throughput by copies, {SpeedPhase.Clients} clients</h2>
-        {Charts.Throughput(found)}
-        <h2>Failover</h2>
-        <p>When clients at the other copies succeeded, before an operator did anything.</p>
-        {Charts.Failover(found)}
         </body>
         </html>
 

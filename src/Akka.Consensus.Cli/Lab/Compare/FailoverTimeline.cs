@@ -13,10 +13,10 @@ internal readonly record struct Success(bool IsWrite, TimeSpan SentAt, TimeSpan 
 /// <summary>Sends a read and a write in each step of time, without waiting for the answers, and records which succeed and when.</summary>
 internal sealed class FailoverTimeline(IReadOnlyList<MapClient> clients)
 {
-    /// <summary>The time between two reads, and between two writes.</summary>
-    public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
-
     private const string Key = "probe";
+
+    // The time between two reads, and between two writes.
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentQueue<Success> _successes = [];
@@ -47,9 +47,7 @@ internal sealed class FailoverTimeline(IReadOnlyList<MapClient> clients)
     public static FailoverFigures Since(IReadOnlyCollection<Success> successes, TimeSpan lostAt, TimeSpan observed)
     {
         var inTime = successes.Where(s => s.DoneAt < lostAt + observed).ToList();
-        return new FailoverFigures(FirstOf(isWrite: false), FirstOf(isWrite: true), observed,
-            [.. inTime.GroupBy(s => (long)Math.Floor((s.DoneAt - lostAt) / Step)).OrderBy(step => step.Key)
-                .Select(step => new FailoverStep(step.Key * Step, step.Count(s => !s.IsWrite), step.Count(s => s.IsWrite)))]);
+        return new FailoverFigures(FirstOf(isWrite: false), FirstOf(isWrite: true), observed);
 
         TimeSpan? FirstOf(bool isWrite) => inTime.Where(s => s.IsWrite == isWrite && s.SentAt >= lostAt)
             .Select(s => (TimeSpan?)(s.DoneAt - lostAt)).Min();

@@ -84,15 +84,7 @@ internal sealed record LossFigures(int Acknowledged, int Gone, int Blocked, Time
 /// <param name="ReadsAfter">When the first read succeeded that was sent after the loss; null if none did.</param>
 /// <param name="WritesAfter">The same of writes.</param>
 /// <param name="Observed">How long this was observed.</param>
-/// <param name="Steps">The successes in steps of <see cref="FailoverTimeline.Step"/>.</param>
-internal sealed record FailoverFigures(
-    TimeSpan? ReadsAfter, TimeSpan? WritesAfter, TimeSpan Observed, IReadOnlyList<FailoverStep> Steps);
-
-/// <summary>The successes in one step of time.</summary>
-/// <param name="At">Its begin, from the loss on; negative before.</param>
-/// <param name="Reads">The number of reads that succeeded.</param>
-/// <param name="Writes">The number of writes that succeeded.</param>
-internal readonly record struct FailoverStep(TimeSpan At, int Reads, int Writes);
+internal sealed record FailoverFigures(TimeSpan? ReadsAfter, TimeSpan? WritesAfter, TimeSpan Observed);
 
 /// <summary>Quantiles of sorted values.</summary>
 internal static class Quantiles
