@@ -69,10 +69,18 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSetting
     }
 
     /// <summary>Takes entries that continue this log, and asks for more.</summary>
+    /// <exception cref="AmnesiaException">Most voters have chosen other entries than those in this log.</exception>
     public void Receive(TimeSpan now, NodeId from, Chosen chosen, Effects effects)
     {
-        if (!IsActive || chosen.Previous < state.Log.Start || chosen.Previous > state.Committed
-            || state.Log.FingerprintAt(chosen.Previous) != chosen.Log || !state.KeepChosen(chosen.Previous, chosen.Entries))
+        if (!IsActive || chosen.Previous < state.Log.Start || chosen.Previous > state.Committed)
+            return;
+        if (state.Log.FingerprintAt(chosen.Previous) != chosen.Log)
+        {
+            OnOtherHistory(from, chosen.Previous);
+            return;
+        }
+
+        if (!state.KeepChosen(chosen.Previous, chosen.Entries))
             return;
         StoreIfDue(now, effects);
         (_source, _hasProgressed) = (from, true);
@@ -94,10 +102,23 @@ internal sealed class LogFollower(NodeId self, AcceptorState state, GroupSetting
     /// Another node's log names another journal for this node. If the log here names this one, the logs are of two groups with the same
     /// ids: one of the nodes was started on a wrong folder. That is this node only if most voters say so.
     /// </summary>
-    private bool IsOutvoted(NodeId by)
+    private bool IsOutvoted(NodeId by) => !state.IsOwn(Membership.Find(self)?.Journal) || DoMostVotersContradict(by);
+
+    /// <summary>
+    /// Chosen entries differ only if the voters' storage has lost acknowledged writes, which this node had already fetched. It could
+    /// never continue its log, and would answer weak reads from a state that the group has given up.
+    /// </summary>
+    private void OnOtherHistory(NodeId from, LogIndex index)
     {
-        if (!state.IsOwn(Membership.Find(self)?.Journal))
-            return true;
+        if (DoMostVotersContradict(from))
+        {
+            throw new AmnesiaException($"The log of '{self}' differs from that of most voters before entry {index.Next}, so their storage "
+                + "has lost acknowledged writes. Replace this node (see `akka-consensus members replace --help`).");
+        }
+    }
+
+    private bool DoMostVotersContradict(NodeId by)
+    {
         if (Membership.IsVoter(by))
             _contradicting.Add(by);
         return _contradicting.Count > Membership.Voters.Length / 2;

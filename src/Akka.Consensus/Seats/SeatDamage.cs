@@ -16,7 +16,7 @@ internal static class SeatDamage
     {
         keeper.Farewell = damage is AmnesiaException ? new Farewell { HasLostVotes = true } : new Farewell(IsDamaged: true);
         var found = damage is AmnesiaException
-            ? "The database has lost votes of this seat while no process held it, probably in a failover to a standby that lagged. Your "
+            ? "The database has lost votes, probably in a failover to a standby that lagged, so this seat disagrees with the group. Your "
                 + "application's own events may be affected too. If a majority of the voters runs, no"
             : $"{damage.Message.Split(JournalFailures.MustNotVote)[0]}If rows are missing, they were probably deleted by a retention or "
                 + $"clean-up job, or lost in a failover. {LossReport.ExcludeFromJobs} No";

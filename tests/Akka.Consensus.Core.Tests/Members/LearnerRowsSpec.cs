@@ -104,6 +104,22 @@ public sealed class LearnerRowsSpec
         Assert.Equal((101, 102), (successor.LogStart.Value, successor.Committed.Value));
     }
 
+    [Fact]
+    public void A_learner_should_stop_when_most_voters_have_chosen_other_entries_than_it_has_kept()
+    {
+        var learner = Join(Seats);
+        var afterLoss = _log;
+        Feed(learner, new BeginEpoch(1));
+        new BeginEpoch(2).AddTo(ref afterLoss);
+        var next = new Chosen(learner.Last, afterLoss, [new BeginEpoch(3)]);
+
+        foreach (var from in new[] { Voters[0], Voters[0], new NodeId("learner") })
+            learner.Receive(_now, RoleAddress.Acceptor(from), next, _effects);
+
+        Assert.Equal(2, learner.Committed.Value);
+        Assert.Throws<AmnesiaException>(() => learner.Receive(_now, RoleAddress.Acceptor(Voters[1]), next, _effects));
+    }
+
     private Acceptor Join(GroupSettings settings, int voters = 3)
     {
         var added = new MembershipChange([], [Self], []).Begin(Membership.Founded(Voters[..voters]), new LogIndex(1), _ => Journal);
