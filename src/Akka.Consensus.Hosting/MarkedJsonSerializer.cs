@@ -29,7 +29,8 @@ internal sealed class MarkedJsonSerializer(ExtendedActorSystem system, int ident
             return bytes;
 
         // A node that only forwards a message, as a shard region does, must pass on the members of a later release too.
-        var isUnchanged = dropped.Source is { } source && WriteUnchecked(FromBinary(source, Manifest(obj))).AsSpan().SequenceEqual(bytes);
+        var isUnchanged = dropped.Source is { } source
+            && WriteUnchecked(FromBinary(source, Manifest(obj))).AsSpan().SequenceEqual(WriteUnchecked(obj));
         return isUnchanged ? dropped.Source! : throw new SerializationException(dropped.Problem);
     }
 

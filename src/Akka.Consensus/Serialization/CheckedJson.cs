@@ -65,9 +65,12 @@ internal sealed class CheckedJson
     /// <summary>Writes a value. One that is declared as <see cref="object"/> must be readable as its own type.</summary>
     /// <param name="value">The value.</param>
     /// <param name="loss">What would be lost, with the remedy; null for nothing.</param>
-    public byte[] Write<T>(T value, out string? loss) => Write(value, TypeOf(value), Check.Value, out loss);
+    public byte[] Write<T>(T value, out string? loss) => MarkBlanks(Write(value, TypeOf(value), Check.Value, out loss), TypeOf(value));
 
-    /// <summary>Writes the same bytes as <see cref="Write{T}(T, out string?)"/>, for a caller that looks for a loss itself.</summary>
+    /// <summary>
+    /// Writes the bytes of <see cref="Write{T}(T, out string?)"/> without <see cref="UsedBlanks"/>, for a caller that looks for a loss
+    /// itself, and records the members in use.
+    /// </summary>
     public byte[] WriteUnchecked<T>(T value) => Write(value, TypeOf(value), Check.None, out _);
 
     /// <summary>Writes a value without <see cref="ExtendedJson"/>, and throws where System.Text.Json does.</summary>
@@ -95,7 +98,7 @@ internal sealed class CheckedJson
         _written = new(ReferenceEqualityComparer.Instance);
         try
         {
-            return Write(state, typeof(T), Check.State, out loss);
+            return MarkBlanks(Write(state, typeof(T), Check.State, out loss), typeof(T));
         }
         finally
         {
@@ -174,6 +177,15 @@ internal sealed class CheckedJson
             found = check == Check.None ? null : FindLoss(value, type, check, bytes, ExtendedOptions, isDoubtful: true);
             return bytes;
         }
+    }
+
+    private byte[] MarkBlanks(byte[] json, Type type)
+    {
+        if (!CheckOf(type).MayUseBlanks)
+            return json;
+        List<int> offsets = [];
+        _ = new JsonScan(json, _layouts.Of(type), offsets);
+        return offsets.Count == 0 ? json : UsedBlanks.Insert(json, offsets);
     }
 
     private byte[]? TryWriteExtended<T>(T value)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -89,12 +90,16 @@ internal sealed class JsonLayout
     internal sealed class Member(JsonPropertyInfo declared, JsonLayout owner)
     {
         private readonly bool _isOpen = declared.CustomConverter is null && IsRead(declared, owner.Info);
+        private StrongBox<Blanks>? _used;
 
         public string Name => declared.Name;
 
         public byte[] Utf8Name { get; } = Encoding.UTF8.GetBytes(declared.Name);
 
         public string NameInCode { get; } = (declared.AttributeProvider as MemberInfo)?.Name ?? declared.Name;
+
+        /// <inheritdoc cref="Blanks"/>
+        public Blanks Used => (_used ??= new(UsedBlanks.Of(declared, owner.Info))).Value;
 
         /// <summary>Null if the value is not read, or if a converter of the property reads it.</summary>
         public JsonLayout? Layout => _isOpen ? field ??= owner.Of(declared.PropertyType) : null;

@@ -16,20 +16,24 @@ internal ref struct JsonScan
     private const int MaxNameLength = 100;
 
     // The defaults of Guid, DateTime, DateTimeOffset, DateOnly, TimeSpan, TimeOnly and char.
-    private static readonly string[] BlankTexts =
-        ["", $"{Guid.Empty}", "0001-01-01T00:00:00", "0001-01-01T00:00:00+00:00", "0001-01-01", "00:00:00", "\0"];
+    private static readonly string[] ZeroTexts =
+        [$"{Guid.Empty}", "0001-01-01T00:00:00", "0001-01-01T00:00:00+00:00", "0001-01-01", "00:00:00", "\0"];
 
     private readonly ReadOnlySpan<byte> _json;
     private readonly JsonSerializerOptions _options;
+    private readonly List<int>? _usedBlanks;
     private List<(int Start, int Length, string Name)>? _misspelled;
 
     // The entries of [RetiredMembers] such as "Address.Street", which the types on the way have for their parts.
     private HashSet<string[]>? _retiredParts;
 
-    public JsonScan(ReadOnlySpan<byte> json, JsonLayout layout)
+    /// <param name="json">The JSON.</param>
+    /// <param name="layout">The type.</param>
+    /// <param name="usedBlanks">Takes the offsets of the values that need the mark of <see cref="UsedBlanks"/>.</param>
+    public JsonScan(ReadOnlySpan<byte> json, JsonLayout layout, List<int>? usedBlanks = null)
     {
         _json = json;
-        _options = layout.Info.Options;
+        (_options, _usedBlanks) = (layout.Info.Options, usedBlanks);
         if (layout is { Info.Kind: JsonTypeInfoKind.None, IsFloatingPoint: false })
             return;
         try
@@ -70,14 +74,16 @@ internal ref struct JsonScan
         return bytes.ToArray();
     }
 
-    private static bool IsBlank(Utf8JsonReader reader) => reader.TokenType switch
+    private static Blanks BlankOf(Utf8JsonReader reader) => reader.TokenType switch
     {
-        JsonTokenType.Null or JsonTokenType.False => true,
-        JsonTokenType.Number => !reader.ValueSpan.ContainsAnyExcept("-0."u8),
-        JsonTokenType.String => BlankTexts.Contains(reader.GetString()),
-        JsonTokenType.StartObject or JsonTokenType.StartArray =>
-            reader.Read() && reader.TokenType is JsonTokenType.EndObject or JsonTokenType.EndArray,
-        _ => false,
+        JsonTokenType.Null => Blanks.Empty,
+        JsonTokenType.False => Blanks.Zero,
+        JsonTokenType.Number when !reader.ValueSpan.ContainsAnyExcept("-0."u8) => Blanks.Zero,
+        JsonTokenType.String when reader.ValueSpan.IsEmpty => Blanks.Empty,
+        JsonTokenType.String when ZeroTexts.Contains(reader.GetString()) => Blanks.Zero,
+        JsonTokenType.StartObject or JsonTokenType.StartArray
+            when reader.Read() && reader.TokenType is JsonTokenType.EndObject or JsonTokenType.EndArray => Blanks.Empty,
+        _ => Blanks.None,
     };
 
     private static bool IsNotFinite(ref Utf8JsonReader reader) =>
@@ -239,6 +245,8 @@ internal ref struct JsonScan
             index = IndexOf(ref reader, layout.Members, index + 1);
             var member = index >= 0 ? layout.Members[index] : Resolve(reader, layout, start, parent);
             reader.Read();
+            if (_usedBlanks is not null && member is { Used: not Blanks.None } && (member.Used & BlankOf(reader)) != Blanks.None)
+                _usedBlanks.Add((int)reader.TokenStartIndex);
             Value(ref reader, member?.Layout, member?.NameInCode ?? "");
         }
     }
@@ -261,10 +269,13 @@ internal ref struct JsonScan
             return similar;
         }
 
-        if (!layout.KeepsUnknownMembers && reader.Read() && !IsBlank(reader))
+        if (!layout.KeepsUnknownMembers && reader.Read() && HasValue(reader))
             Drop(layout, parent, name);
         return null;
     }
+
+    private readonly bool HasValue(Utf8JsonReader reader) =>
+        _json[(int)reader.TokenStartIndex - 1] == UsedBlanks.Mark || BlankOf(reader) == Blanks.None;
 
     private readonly bool IsRetired(JsonLayout layout, string parent, string name)
     {

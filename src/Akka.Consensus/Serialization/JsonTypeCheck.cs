@@ -62,6 +62,9 @@ internal sealed class JsonTypeCheck
     /// <summary>Whether it has a dictionary with typed keys, or a union whose cases need names.</summary>
     public bool MayHaveNoPlainForm { get; private set; }
 
+    /// <summary>Whether a value may need the marks of <see cref="UsedBlanks"/>.</summary>
+    public bool MayUseBlanks { get => field || _seen.Count == MaxTypes; private set; }
+
     /// <summary>The public fields and automatic properties that the serializer does not set.</summary>
     public HashSet<FieldInfo> Unread { get; } = [];
 
@@ -214,6 +217,7 @@ internal sealed class JsonTypeCheck
         var problem = runsCode || others.Count == 0 ? null : FindLostField(info, others, isEmpty: restored.Count == 0, place);
         foreach (var property in restored.Where(property => property.Get is not null))
         {
+            MayUseBlanks |= UsedBlanks.Of(property, info) != Blanks.None;
             IsUndecided |= property is not { ShouldSerialize: null, NumberHandling: null, IsExtensionData: false };
             if (!IsCustom(property.CustomConverter))
                 problem ??= Inspect(property.PropertyType, new Place($"{type.Name}.{NameOf(property)}", place.MayBeRepaired || runsCode));

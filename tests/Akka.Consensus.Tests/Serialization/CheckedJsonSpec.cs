@@ -75,11 +75,13 @@ public sealed partial class CheckedJsonSpec
     {
         var json = new CheckedJson(WithFields);
         var value = new Counted((1, 2.5m), [new Payment(1)], ImmutableDictionary<string, Shape>.Empty.Add("a", new Circle(1)));
+        Assert.Null(json.FindProblem(typeof(Counted)));
+        var created = Counted.Created;
 
         json.Write(value, out var ofValue);
         json.WriteState(value, out var ofState);
 
-        Assert.Equal((null, null, 1), (ofValue, ofState, Counted.Created));
+        Assert.Equal((null, null, created), (ofValue, ofState, Counted.Created));
     }
 
     [Fact]

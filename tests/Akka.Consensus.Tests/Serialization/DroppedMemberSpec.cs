@@ -40,6 +40,28 @@ public sealed class DroppedMemberSpec
     [InlineData("""{"\u0053eats":5}""")]
     public void A_blank_retired_computed_or_kept_member_should_be_no_loss(string json) => Assert.Null(Dropped<Tenant>(json));
 
+    [Theory]
+    [InlineData(null, true, 0, null)]
+    [InlineData(0, true, 0, "Spot.Limit")]
+    [InlineData(null, false, 0, "Spot.IsOpen")]
+    [InlineData(null, true, null, "Spot.Floor")]
+    public void A_blank_value_that_is_not_the_default_should_be_named(int? limit, bool isOpen, int? floor, string? member)
+    {
+        List<LaterSpot> spots = [new(1), new(0, limit, floor) { IsOpen = isOpen }];
+
+        foreach (var json in new[] { Json.Write(spots, out _), Json.WriteState(spots, out _) })
+        {
+            // A default that is not blank counts as a value in any case.
+            var text = Encoding.UTF8.GetString(json).Replace(""","IsOpen":true""", "", StringComparison.Ordinal);
+            Assert.Equal(member, Dropped<List<Spot>>(text));
+            Assert.Equal(spots, Json.Read<List<LaterSpot>>(json, out _));
+            Assert.Equal(spots, JsonSerializer.Deserialize<List<LaterSpot>>(json));
+        }
+
+        // The digest of a request depends on these bytes.
+        Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(spots), Json.WriteUnchecked(spots));
+    }
+
     [Fact]
     public void What_the_serializer_adds_should_be_no_loss()
     {
@@ -114,6 +136,11 @@ public sealed class DroppedMemberSpec
     }
 
     private readonly record struct Spot(int Row);
+
+    private sealed record LaterSpot(int Row, int? Limit = null, int? Floor = 0, bool IsTaken = false, string? Note = "")
+    {
+        public bool IsOpen { get; init; } = true;
+    }
 
     [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind", IgnoreUnrecognizedTypeDiscriminators = true)]
     [JsonDerivedType(typeof(Paid), "paid")]
