@@ -56,7 +56,8 @@ public sealed class StructureSpec(AssemblyArrows arrows) : IClassFixture<Assembl
             ["Feeds"],
             ["Elections"],
             ["Partitions"],
-            ["Transactions", "Administration", "Clustering"],
+            ["Administration", "Clustering"],
+            ["Transactions"],
             ["Lease"],
             ["Inspection"]));
 

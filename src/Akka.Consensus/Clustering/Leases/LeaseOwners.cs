@@ -38,19 +38,24 @@ internal sealed class LeaseOwners(ExtendedActorSystem system) : IExtension
     }
 
     /// <summary>The latest token of an actor, or of its nearest ancestor with a lease; null if there is none.</summary>
-    public FencingToken? FindToken(IActorRef actor)
+    public FencingToken? FindToken(IActorRef actor) => FindOwner(actor)?.LastGrant?.Token;
+
+    /// <summary>The grant whose loss stops a singleton or an entity; null for other actors.</summary>
+    public LockHandle? FindGrant(IActorRef actor) => FindOwner(actor) is { HasNoMargin: true } owner ? owner.LastGrant : null;
+
+    /// <summary>Completes when no singleton or entity runs any more.</summary>
+    public Task WhenAllStoppedAsync() => Task.WhenAll(All.Select(owner => owner.WhenStoppedAsync()));
+
+    private LeaseOwner? FindOwner(IActorRef actor)
     {
         for (var next = actor; next is not null; next = next.Parent())
         {
-            if (_owners.TryGetValue(next, out var owner) && owner.LastGrant is { } grant)
-                return grant.Token;
+            if (_owners.TryGetValue(next, out var owner) && owner.LastGrant is not null)
+                return owner;
         }
 
         return null;
     }
-
-    /// <summary>Completes when no singleton or entity runs any more.</summary>
-    public Task WhenAllStoppedAsync() => Task.WhenAll(All.Select(owner => owner.WhenStoppedAsync()));
 
     private bool HasAkkasName(LeaseSettings lease) => lease.OwnerName == system.Provider.DefaultAddress.HostPort()
         && (lease.LeaseName.StartsWith($"{system.Name}-singleton-akka://", StringComparison.Ordinal)

@@ -1,9 +1,11 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.Entities;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
@@ -31,6 +33,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ParticipantTimers _timers = new(Context.System.Scheduler, Context.Self);
+    private readonly LockHandle? _grant = LeaseOwners.Of(Context.System).FindGrant(Context.Self);
     private readonly ParticipantHost _host;
     private readonly JournalLease? _lease;
     private readonly bool _isOneJournal;
@@ -216,6 +219,14 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        // After a pause, a message can overtake the timer that reports the loss of the lease. A successor's first row normally makes our
+        // writes fail, but an erasure frees its number again. So a write counts only if the lease is still held when it is confirmed.
+        if (_grant?.State == LockState.Lost)
+        {
+            Context.Stop(Self);
+            return true;
+        }
+
         if (IsRecovering)
         {
             var passed = Checks.Resume(message) ?? Checks.AwaitDatabases(OwnRecovery.Intercept(message));
