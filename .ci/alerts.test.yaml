@@ -41,6 +41,16 @@ tests:
         eval_time: 5m
         exp_samples: [{ labels: '{alertname="ConsensusJournalFails"}', value: 2 }]
       - { expr: count(ALERTS), eval_time: 15m, exp_samples: [] }
+  - name: an outage of the database raises an alert, and one replica without it does not
+    interval: 1m
+    input_series:
+      - { series: 'akka_consensus_database_silence_seconds{group="default", node="a"}', values: 0 30 90 0 }
+      - { series: 'akka_consensus_database_silence_seconds{group="default", node="b"}', values: 0 1 20 0 }
+    promql_expr_test:
+      - { expr: count(ALERTS), eval_time: 1m, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ labels: '{alertname="ConsensusCannotUseDatabase"}', value: 1 }]
   - name: a stuck transaction raises one alert until it ends
     interval: 1m
     input_series:

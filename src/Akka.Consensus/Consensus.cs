@@ -39,6 +39,7 @@ public sealed class Consensus : IExtension
         {
             CertificateExpiry = Remoting.TcpTransport.TlsOf(system) is { NotAfter: not null } tls ? () => tls.NotAfter.Value : null,
             Foreign = Peers.Identity.Foreign,
+            Database = Peers.Database,
         };
         Maps.StrategyPackage.Require(Settings.FounderMaps.Names);
         StateMachines = StateMachineSetup.RegisteredAt(system, Settings.DataDirectory);

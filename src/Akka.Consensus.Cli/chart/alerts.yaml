@@ -26,6 +26,12 @@ groups:
         annotations:
           summary: Nodes of {{ $labels.group }} form two separate groups, whose locks do not exclude each other.
           description: "`akka-consensus status` names the nodes. Stop those of the wrong group, and empty their volumes."
+      - alert: ConsensusCannotUseDatabase
+        expr: min by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_database_silence_seconds) >= 10
+        labels: { severity: critical }
+        annotations:
+          summary: No replica of {{ $labels.group }} can use the database, so no lock is granted.
+          description: Repair the database, and leave the replicas running. Held locks last for about 90 s.
       - alert: ConsensusBearsNoFailure
         expr: min by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_failures_tolerated) == 0
         for: 10m

@@ -63,6 +63,9 @@ internal sealed class NodeView(ConsensusSettings settings)
     /// <summary>The members of other groups that this node has met.</summary>
     public ForeignMembers? Foreign { get; init; }
 
+    /// <summary>The database of this node's seat.</summary>
+    public Peering.DatabaseStatus? Database { get; init; }
+
     /// <summary>What a node with a name last waited for, before it was in a group; null for other nodes.</summary>
     public string? Waits { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -10,6 +10,7 @@ using Akka.Consensus.Inspection;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Seats;
 using Akka.Consensus.Tests.Journal;
+using Akka.Consensus.Tests.Telemetry;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Hosting;
@@ -123,6 +124,8 @@ public sealed class SeatShellSpec : TestBed
             _faults.IsAway = true;
 
         await UntilAsync(async () => (await ProblemsAsync()).Any(p => p.Contains("cannot use the database", StringComparison.Ordinal)));
+        using (var metrics = new Recording(replica.Consensus.Settings.Group, hasActivities: false))
+            Assert.InRange(Assert.Single(metrics.Ask("akka.consensus.database.silence", "node", replica.Id)), 10, double.MaxValue);
         _faults.IsAway = false;
         answer.SetResult();
         await UntilAsync(async () => (await ProblemsAsync()).Count == 0);

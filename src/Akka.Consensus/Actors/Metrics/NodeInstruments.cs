@@ -30,6 +30,8 @@ internal static class NodeInstruments
             "The time until the node's certificate expires.");
         CreateGauge("akka.consensus.foreign_members", n => n.Foreign?.Recent.Count, "{node}",
             "Peers of the node that are members of a different group.");
+        CreateGauge("akka.consensus.database.silence", n => (long?)n.Database?.Silence?.TotalSeconds, "s",
+            "The time since the node last used the database of its seat successfully.");
         CreateMachineGauge("size", r => r.Bytes, "By", "The size of the state machine's last saved state.");
         CreateMachineGauge("limit", r => r.Limit, "By", "How large the state machine's saved state may be.");
         CreateMachineGauge("backlog", r => r.Backlog, "By", "The commands that the node keeps because no saved state includes them.");

@@ -14,6 +14,9 @@ internal sealed class DatabaseStatus
 
     private volatile Response? _last;
 
+    /// <summary>The time since the last response; null if the node has no seat.</summary>
+    public TimeSpan? Silence => Clock.Now - _last?.At;
+
     /// <param name="loss">The report of lost rows that the database holds, or of a risk to lose some; null for none.</param>
     public void NoteResponse(string? loss) => _last = new Response(Clock.Now, loss);
 
