@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Security;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Cli;
@@ -26,7 +27,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
     /// <summary>One line for each state machine that is near its limit.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Whether it has a problem and should stay in service: no other voter is better off, or it has met a second group.</summary>
+    /// <summary>Whether it has a problem and should stay in service: no other voter is better off, or it is not the cause.</summary>
     public bool IsDegraded { get; init; }
 
     public bool IsHealthy => ExitCode == ExitCodes.Success;
@@ -114,17 +115,26 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         if (status.ForeignMembers.Count > 0)
             return Ill($"The node {does} and serves locks.", ExitCodes.Failure) with { IsDegraded = true };
 
+        // An idle group writes nothing, so it confirms reads during an outage of its database.
+        if (status.DatabaseProblem is not null)
+            return Ill($"The node {does} and reaches a quorum.", ExitCodes.Failure) with { IsDegraded = true };
+
         return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads.", ExitCodes.Success);
 
         NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", exitCode);
 
-        NodeHealth Found(string says, int exitCode) =>
-            new(contact, node, leader, string.Join(' ',
-                [exitCode == ExitCodes.Unavailable || leader is null ? says : $"{says} {HealthReading.ToleranceSentence(tolerated)}",
-                    .. SecondGroup.Problems(status.ForeignMembers)]), exitCode)
+        NodeHealth Found(string says, int exitCode)
+        {
+            string?[] sentences =
+            [
+                says, exitCode == ExitCodes.Unavailable || leader is null ? null : HealthReading.ToleranceSentence(tolerated),
+                .. SecondGroup.Problems(status.ForeignMembers), status.DatabaseProblem is { } database ? Printable.Text(database) : null,
+            ];
+            return new(contact, node, leader, string.Join(' ', sentences.OfType<string>()), exitCode)
             {
                 ToleratedFailures = tolerated,
                 Warnings = [.. status.Warnings(), .. status.TransactionProblems],
             };
+        }
     }
 }
