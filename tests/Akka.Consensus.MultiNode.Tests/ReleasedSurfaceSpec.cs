@@ -73,7 +73,8 @@ public sealed partial class ReleasedSurfaceSpec
 
     private static List<string> Instruments()
     {
-        foreach (var type in typeof(Consensus).Assembly.GetTypes().Where(t => t.Name.EndsWith("Instruments", StringComparison.Ordinal)))
+        Type[] types = [.. typeof(Consensus).Assembly.GetTypes(), .. typeof(Hosting.ConsensusOptions).Assembly.GetTypes()];
+        foreach (var type in types.Where(t => t.Name.EndsWith("Instruments", StringComparison.Ordinal)))
             RuntimeHelpers.RunClassConstructor(type.TypeHandle);
         List<Instrument> all = [];
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => all.Add(instrument) };

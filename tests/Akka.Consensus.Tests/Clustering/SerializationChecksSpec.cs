@@ -25,6 +25,7 @@ public sealed class SerializationChecksSpec : ClusteredHosts
         akka.actor.serializers.references = "{{typeof(References).AssemblyQualifiedName}}"
         akka.actor.serialization-bindings {
           "Akka.Cluster.Cluster, Akka.Cluster" = references
+          "Akka.Cluster.ClusterEvent+ReachabilityChanged, Akka.Cluster" = references
           "Akka.Persistence.Sql.Journal.Types.WriteFinished, Akka.Persistence.Sql" = references
         }
         """;

@@ -6,6 +6,7 @@ using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Hosting.Schedules;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Partitions;
@@ -215,6 +216,7 @@ public sealed class TelemetrySpec
         RuntimeHelpers.RunClassConstructor(typeof(ClientInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(NodeInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(PartitionInstruments).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(ScheduleInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(SingletonInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(TransactionInstruments).TypeHandle);
         var instruments = new List<string>();
