@@ -6,7 +6,7 @@ using static Akka.Consensus.WebConsole.Parts;
 
 namespace Akka.Consensus.WebConsole;
 
-/// <summary>A transaction in progress, as one coordinator or participant sees it, with the cause of the whole transaction.</summary>
+/// <summary>A transaction in progress, as one of its places sees it, with the cause of the whole transaction.</summary>
 internal sealed record TransactionView(string Id, string Protocol, string State, TimeSpan Age, string Place, string Awaited, string Cause);
 
 /// <summary>The transactions in progress. It is a collection because its JSON is an array of reports.</summary>
@@ -22,7 +22,7 @@ internal sealed class TransactionsPage : ReadOnlyCollection<TransactionView>
         : base(ViewsOf(reports, overview)) => (_reports, _overview) = (reports, overview);
 
     public static TransactionsPage From(IReadOnlyList<TransactionList> lists) => new(
-        [.. lists.SelectMany(list => list.Items).OrderByDescending(t => t.State == InDoubt).ThenByDescending(t => t.Age)],
+        [.. lists.SelectMany(list => list.Reports).OrderByDescending(t => t.State == InDoubt).ThenByDescending(t => t.Age)],
         TransactionOverview.Of(lists));
 
     /// <param name="id">The transaction whose reports to show; empty for all transactions.</param>
@@ -65,7 +65,7 @@ internal sealed class TransactionsPage : ReadOnlyCollection<TransactionView>
         <p class="subject name">{id}</p>
         <h2>Summary</h2>
         {Summaries(_overview.Transactions.Where(t => t.Id.Value == id), "This transaction is not in progress.")}
-        <h2>Coordinators and participants</h2>
+        <h2>Callers, coordinators and participants</h2>
         {Table("Reports", "At|State|For#|Waits for", _reports.FindAll(t => t.Id.Value == id),
             t => [Prose(t.Place), StateBadge(t.State), Words.Of(t.Age), Prose(TransactionLines.AwaitedBy(t))], "None has reported it.")}
         """;

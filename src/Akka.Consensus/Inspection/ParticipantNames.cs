@@ -20,7 +20,7 @@ internal static partial class ParticipantNames
     /// <summary>The host and port in an address or an actor path; null if it has none.</summary>
     public static string? HostOf(string path) => Host().Match(path) is { Success: true } found ? found.Groups["host"].Value : null;
 
-    /// <summary>The names in a coordinator's <see cref="TransactionStatus.Awaited"/>. An entity's id may contain a comma.</summary>
+    /// <summary>The names in a coordinator's or caller's <see cref="TransactionStatus.Awaited"/>. An id may contain a comma.</summary>
     public static List<string> AwaitedBy(TransactionStatus coordinator)
     {
         var names = Separator().Split(coordinator.Awaited).Where(name => name.Length > 0).ToList();

@@ -31,13 +31,37 @@ internal sealed partial record TransactionCause(string State, string Text, strin
     /// </summary>
     /// <param name="reports">All reports of one transaction.</param>
     /// <param name="responders">The ids of the nodes that responded; null if unknown.</param>
-    /// <param name="faults">Why participants cannot start or write, by their names.</param>
-    public static TransactionCause Of(IReadOnlyList<TransactionStatus> reports, IReadOnlySet<string>? responders,
-        IReadOnlyDictionary<string, string> faults) =>
-        FindUnconfirmed(reports, faults) ?? FindUnreachableDeciders(reports, responders) ?? FindPreparing(reports)
-        ?? FindSilent(reports, faults) ?? (IsYoung(reports) ? new(UndecidedState(reports), "in progress") : DescribeUndecided(reports));
+    /// <param name="faults">Why participants do not vote.</param>
+    public static TransactionCause Of(IReadOnlyList<TransactionStatus> reports, IReadOnlySet<string>? responders, KnownFaults faults)
+    {
+        var call = reports.FirstOrDefault(report => report.IsCall);
+        reports = [.. reports.Where(report => !report.IsCall)];
 
-    private static TransactionCause? FindUnconfirmed(IReadOnlyList<TransactionStatus> reports, IReadOnlyDictionary<string, string> faults)
+        // A first attempt may have the id of its call, and its abort is still being delivered when the call waits again.
+        if (call is not null && (reports.Count == 0 || call.State == TransactionStatus.Waiting))
+            return FindFaulty(call, call.State, faults) ?? DescribeCall(call);
+        return FindUnconfirmed(reports, faults) ?? FindUnreachableDeciders(reports, responders) ?? FindPreparing(reports, faults)
+            ?? FindSilent(reports, faults) ?? FindFaulty(call, UndecidedState(reports), faults)
+            ?? (IsYoung(reports) ? new(UndecidedState(reports), "in progress") : DescribeUndecided(reports));
+    }
+
+    private static TransactionCause? FindFaulty(TransactionStatus? call, string state, KnownFaults faults)
+    {
+        var names = call is null ? [] : ParticipantNames.AwaitedBy(call);
+        var faulty = names.FindAll(name => faults.Find(name) is not null) is [_, ..] known ? known
+            : names.Where(name => faults.FindRelated(name) is not null).Take(1);
+        return Join(state, [.. faulty.Select(name => (faults.Describe(name, "is needed"), faults.PlaceOf(name)))]);
+    }
+
+    private static TransactionCause DescribeCall(TransactionStatus call)
+    {
+        var names = ParticipantNames.AwaitedBy(call).ConvertAll(ParticipantNames.Short);
+        return new(call.State, call.State == TransactionStatus.Attempting ? "waits for the response of a coordinator"
+            : $"waits until {string.Join(", ", names.Take(MaxNamed))}{(names.Count > MaxNamed ? ", ..." : "")} can take the request",
+            ParticipantNames.HostOf(call.Place));
+    }
+
+    private static TransactionCause? FindUnconfirmed(IReadOnlyList<TransactionStatus> reports, KnownFaults faults)
     {
         // Of several coordinators, the one with the shortest list has heard the most.
         var decided = reports.Where(r => r.State is "committed" or "aborted").MinBy(r => r.Awaited.Length);
@@ -53,9 +77,9 @@ internal sealed partial record TransactionCause(string State, string Text, strin
         var names = decided is null ? [] : ParticipantNames.AwaitedBy(decided);
         return Join(state,
         [
-            .. finishing.Select(r => ($"{NameOf(r)} is still applying {decision}", r.Place)),
+            .. finishing.Select(r => (faults.Describe(FullNameOf(r), $"is still applying {decision}"), r.Place)),
             .. names.Where(name => !finishing.Exists(r => ParticipantNames.IsFrom(r, name)))
-                .Select(name => (WithFault(name, faults, $"has not confirmed {decision}"), name)),
+                .Select(name => (faults.Describe(name, $"has not confirmed {decision}"), faults.PlaceOf(name))),
         ]) ?? new(state, $"a participant has not confirmed {decision}");
     }
 
@@ -72,7 +96,7 @@ internal sealed partial record TransactionCause(string State, string Text, strin
             : null;
     }
 
-    private static TransactionCause? FindPreparing(IReadOnlyList<TransactionStatus> reports)
+    private static TransactionCause? FindPreparing(IReadOnlyList<TransactionStatus> reports, KnownFaults faults)
     {
         var unvoted = reports.Where(r => r.State is "preparing" or TransactionStatus.StoringVote)
             .OrderBy(r => r.Wait is null).ToList();
@@ -80,23 +104,24 @@ internal sealed partial record TransactionCause(string State, string Text, strin
         var cause = Join(blockers.Count > 0 ? "waiting" : "preparing", [.. unvoted.Select(r => (CauseOf(r), r.Place))]);
         return cause is null ? null : cause with { Blockers = blockers };
 
-        static string CauseOf(TransactionStatus report) => report switch
+        string CauseOf(TransactionStatus report) => report switch
         {
-            { Wait: { } wait } => Describe(wait, NameOf(report)),
+            { Wait: { } wait } => Describe(wait, NameOf(report)) + (faults.Find(FullNameOf(report)) is { } fault ? $", and {fault}" : ""),
             { State: TransactionStatus.StoringVote } => $"{NameOf(report)} waits for its journal to store its vote",
-            _ => $"{NameOf(report)} has not voted",
+            _ => faults.Describe(FullNameOf(report), "has not voted"),
         };
     }
 
     /// <summary>A coordinator of Paxos Commit sees no vote until all are cast, so it also awaits the participants in doubt.</summary>
-    private static TransactionCause? FindSilent(IReadOnlyList<TransactionStatus> reports, IReadOnlyDictionary<string, string> faults)
+    private static TransactionCause? FindSilent(IReadOnlyList<TransactionStatus> reports, KnownFaults faults)
     {
         // Other voters only ask for the outcome, and await every participant.
         var own = CoordinatorOf(reports) is { } node ? Coordinator + node : null;
         var silent = reports.Where(r => r.State == "undecided" && (own is null || r.Place == own)).SelectMany(ParticipantNames.AwaitedBy)
             .Distinct().Where(name => After(Acceptor, name) is null && !reports.Any(r => ParticipantNames.IsFrom(r, name)))
-            .Where(name => faults.ContainsKey(name) || !IsYoung(reports));
-        return Join("preparing", [.. silent.Select(name => (WithFault(name, faults, "has not voted, or cannot be reached"), name))]);
+            .Where(name => (faults.Find(name) ?? faults.FindRelated(name)) is not null || !IsYoung(reports));
+        return Join("preparing",
+            [.. silent.Select(name => (faults.Describe(name, "has not voted, or cannot be reached"), faults.PlaceOf(name)))]);
     }
 
     private static TransactionCause DescribeUndecided(IReadOnlyList<TransactionStatus> reports)
@@ -125,14 +150,13 @@ internal sealed partial record TransactionCause(string State, string Text, strin
     }
 
     private static TransactionCause? Join(string state, List<(string Text, string Place)> parts) => parts.Count == 0 ? null : new(state,
-        string.Join("; ", parts.Take(MaxNamed).Select(part => part.Text))
+        parts.Take(MaxNamed).Select(part => part.Text).Aggregate((before, next) => $"{before.TrimEnd('.')}; {next}")
         + (parts.Count > MaxNamed ? $"; and {Words.Count(parts.Count - MaxNamed, "more participant")}" : ""),
         ParticipantNames.HostOf(parts[0].Place));
 
-    private static string WithFault(string name, IReadOnlyDictionary<string, string> faults, string otherwise) =>
-        $"{ParticipantNames.Short(name)} {faults.GetValueOrDefault(name, otherwise)}";
+    private static string FullNameOf(TransactionStatus report) => report.Participant ?? report.Place;
 
-    private static string NameOf(TransactionStatus report) => ParticipantNames.Short(report.Participant ?? report.Place);
+    private static string NameOf(TransactionStatus report) => ParticipantNames.Short(FullNameOf(report));
 
     private static bool IsYoung(IReadOnlyList<TransactionStatus> reports) => reports.All(report => report.Age < ReportDelay);
 

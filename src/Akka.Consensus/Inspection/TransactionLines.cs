@@ -29,16 +29,16 @@ internal static class TransactionLines
         ];
     }
 
-    /// <summary>One row for each report of a coordinator or participant, oldest first.</summary>
+    /// <summary>One row for each report of a coordinator, participant or caller, oldest first.</summary>
     public static IEnumerable<string> OfReports(IReadOnlyList<TransactionList> lists) =>
     [
         .. Columns.Lines(
         [
             ["TRANSACTION", "PROTOCOL", "STATE", "FOR", "AT", "WAITS FOR"],
-            .. lists.SelectMany(list => list.Items).OrderByDescending(t => t.Age)
+            .. lists.SelectMany(list => list.Reports).OrderByDescending(t => t.Age)
                 .Select(t => new[] { t.Id.Value, Words.Of(t.Protocol), t.State, Words.Of(t.Age), t.Place, AwaitedBy(t) }),
         ]),
-        $"Count: {lists.Sum(list => list.Items.Count)} in {lists.Count} processes",
+        $"Count: {lists.Sum(list => list.Reports.Count())} in {lists.Count} processes",
     ];
 
     public static string AwaitedBy(TransactionStatus report) =>

@@ -23,9 +23,8 @@ internal sealed record TransactionOverview(IReadOnlyList<TransactionSummary> Tra
     public static TransactionOverview Of(IReadOnlyList<TransactionList> lists)
     {
         var responders = lists.Any(list => list.Node is null) ? null : lists.Select(list => list.Node!).ToHashSet();
-        var faults = lists.SelectMany(list => list.Faults).Where(fault => fault.Cause is not null).DistinctBy(fault => fault.Name)
-            .ToDictionary(fault => fault.Name, fault => fault.Cause!);
-        var all = lists.SelectMany(list => list.Items).GroupBy(report => report.Id).ToDictionary(reports => reports.Key, reports =>
+        var faults = new KnownFaults(lists);
+        var all = lists.SelectMany(list => list.Reports).GroupBy(report => report.Id).ToDictionary(reports => reports.Key, reports =>
             new TransactionSummary(reports.Key, reports.First().Protocol, reports.Max(report => report.Age),
                 TransactionCause.Of([.. reports], responders, faults), Blocks: 0, IsRootBlocker: false));
         return new([.. Rank(all)], [.. NotesOn(lists)]);

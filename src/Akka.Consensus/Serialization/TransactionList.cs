@@ -20,7 +20,13 @@ internal sealed record ListTransactions : IMessage
 /// <param name="Items">The transactions.</param>
 internal sealed record TransactionList(string Process, IReadOnlyList<TransactionStatus> Items) : IMessage
 {
-    /// <summary>The process's participants that cannot vote: those among the query's suspects, or else the latest.</summary>
+    /// <summary>The process's calls that have waited for a while. Each lists all its participants as awaited.</summary>
+    public IReadOnlyList<TransactionStatus> Calls { get; init; } = [];
+
+    /// <summary>
+    /// The process's participants that cannot vote. Of a query's suspects, only those with a lasting fault, because their calls then fail.
+    /// Without suspects, the latest with any cause.
+    /// </summary>
     public IReadOnlyList<ParticipantFault> Faults { get; init; } = [];
 
     /// <summary>The problems of the process, which it sends to the nodes without a query.</summary>
@@ -40,12 +46,15 @@ internal sealed record TransactionList(string Process, IReadOnlyList<Transaction
 
     /// <summary>The processes that should respond. Only the process that forwards the query lists them.</summary>
     public IReadOnlyList<string> Asked { get; init; } = [];
+
+    /// <summary>All that the process's coordinators, participants and callers report.</summary>
+    public IEnumerable<TransactionStatus> Reports => Items.Concat(Calls);
 }
 
 /// <summary>An active transaction, as one process sees it.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Protocol">The commit protocol.</param>
-/// <param name="Place">The coordinator or participant that reports it.</param>
+/// <param name="Place">The coordinator, participant or caller that reports it.</param>
 /// <param name="State">The transaction's state there.</param>
 /// <param name="Age">How long it has been there, since the last restart of the process.</param>
 /// <param name="Awaited">The nodes or participants that it is waiting for.</param>
@@ -57,6 +66,12 @@ internal sealed record TransactionStatus(TransactionId Id, CommitProtocol Protoc
     /// <summary>The state of a participant whose yes vote is not durable yet, and so has not been sent.</summary>
     public const string StoringVote = "storing";
 
+    /// <summary>The state of a call that waits for the answer to an attempt.</summary>
+    public const string Attempting = "attempting";
+
+    /// <summary>The state of a call that waits for its admission, or for the participants' receipts.</summary>
+    public const string Waiting = "waiting";
+
     /// <summary>The name by which the transaction has enlisted the participant; null from a coordinator.</summary>
     public string? Participant { get; init; }
 
@@ -65,6 +80,8 @@ internal sealed record TransactionStatus(TransactionId Id, CommitProtocol Protoc
 
     /// <summary>Whether its place waits for the decision.</summary>
     public bool IsUndecided => State is "in doubt" or "pre-committed" or "undecided";
+
+    public bool IsCall => State is Attempting or Waiting;
 
     /// <summary>An upper bound on the serialized size, in bytes.</summary>
     public int Size => WireSize.Of(2, Id.Value, Place, State, Awaited, Participant)

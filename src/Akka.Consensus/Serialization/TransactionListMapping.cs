@@ -13,10 +13,12 @@ internal static class TransactionListMapping
         {
             Process = list.Process,
             Items = { list.Items.Select(ToProto) },
+            Calls = { list.Calls.Select(ToProto) },
             NonParticipants = { list.Faults.Where(f => f.Cause is null).Select(f => f.Name) },
             Faults =
             {
-                list.Faults.Where(f => f.Cause is not null).Select(f => new Proto.ParticipantFault { Name = f.Name, Cause = f.Cause }),
+                list.Faults.Where(f => f.Cause is not null)
+                    .Select(f => new Proto.ParticipantFault { Name = f.Name, Cause = f.Cause, IsOfJournal = f.IsOfJournal }),
             },
             Problems = { list.Problems },
             MemberUid = list.MemberUid,
@@ -34,8 +36,9 @@ internal static class TransactionListMapping
         Faults =
         [
             .. proto.NonParticipants.Select(name => new ParticipantFault(name, Cause: null)),
-            .. proto.Faults.Select(fault => new ParticipantFault(fault.Name, fault.Cause)),
+            .. proto.Faults.Select(fault => new ParticipantFault(fault.Name, fault.Cause) { IsOfJournal = fault.IsOfJournal }),
         ],
+        Calls = [.. proto.Calls.Select(FromProto)],
         Problems = [.. proto.Problems],
         MemberUid = proto.MemberUid,
         Format = proto.Format,

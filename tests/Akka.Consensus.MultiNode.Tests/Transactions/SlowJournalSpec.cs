@@ -20,6 +20,7 @@ public sealed class SlowJournalSpec
     public async Task The_cause_should_name_the_participant_that_cannot_store_its_vote()
     {
         const string Cause = "ledger waits for its journal to store its vote";
+        const string Failure = "ledger cannot write to its journal. TimeoutException: The database is silent.";
         var settings = $$"""
             akka.persistence.journal.slow { class = "{{typeof(SlowJournal).AssemblyQualifiedName}}", circuit-breaker.call-timeout = 10m }
             akka.persistence.journal.plugin = akka.persistence.journal.slow
@@ -45,11 +46,22 @@ public sealed class SlowJournalSpec
         blocked.SetResult();
         Assert.IsType<Committed>(await order);
 
-        Task<TransactionOutcome> OrderAsync()
+        // Now the attempt is aborted, and the call waits outside any attempt.
+        using var giveUp = new CancellationTokenSource();
+        SlowJournal.Blocked = Task.FromException(new TimeoutException("The database is silent."));
+        order = OrderAsync(giveUp.Token);
+
+        await site.UntilShownAsync("transactions", ">waiting<", Failure);
+        await site.UntilShownAsync("", Failure);
+        await giveUp.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => order);
+        await UntilAsync(async () => !(await site.GetAsync("transactions")).Has(">waiting<"));
+
+        Task<TransactionOutcome> OrderAsync(CancellationToken cancellation = default)
         {
             var transaction = AtomicCommit.Get(node.System).Begin(new() { Protocol = CommitProtocol.PaxosCommit });
             transaction.Enlist(ledger, "order");
-            return transaction.ExecuteAsync(3 * Patience);
+            return transaction.ExecuteAsync(3 * Patience, cancellation);
         }
     }
 

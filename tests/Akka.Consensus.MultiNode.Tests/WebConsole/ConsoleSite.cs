@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Akka.Actor;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.TestKit;
 using Microsoft.AspNetCore.Builder;
@@ -17,20 +18,37 @@ internal sealed record Shown(HttpStatusCode Status, string Text, Uri Address)
 }
 
 /// <summary>The console of a node, and a client that may act there.</summary>
-internal sealed partial class ConsoleSite(WebApplication app) : IAsyncDisposable
+internal sealed partial class ConsoleSite(Uri address, WebApplication? app, CookieContainer cookies) : IAsyncDisposable
 {
-    private readonly HttpClient _client = new() { BaseAddress = new Uri($"{app.Urls.First()}/consensus/"), Timeout = Patience };
+    private readonly HttpClient _client = new(new SocketsHttpHandler { CookieContainer = cookies, UseProxy = false })
+    {
+        BaseAddress = address,
+        Timeout = Patience,
+    };
 
-    public static async Task<ConsoleSite> StartAsync(TestNode node)
+    public static Task<ConsoleSite> StartAsync(TestNode node) => StartAsync(node.System);
+
+    /// <param name="system">The node.</param>
+    /// <param name="cookies">Those of a browser that also shows other consoles.</param>
+    public static async Task<ConsoleSite> StartAsync(ActorSystem system, CookieContainer? cookies = null)
     {
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = "Development" });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton(node.System);
+        builder.Services.AddSingleton(system);
         var app = builder.Build();
         app.MapConsensusConsole();
         await app.StartAsync();
-        return new ConsoleSite(app);
+        return new ConsoleSite(new Uri($"{app.Urls.First()}/consensus/"), app, cookies ?? new());
+    }
+
+    /// <summary>Opens the address that <c>akka-consensus console</c> prints.</summary>
+    public static async Task<ConsoleSite> OpenAsync(LoggedProcess cli)
+    {
+        var address = (await cli.SaidAsync("console: http")).Split(' ')[^1];
+        var site = new ConsoleSite(new Uri(new Uri(address), "/"), app: null, new());
+        await site.GetAsync(address);
+        return site;
     }
 
     public async Task<Shown> GetAsync(string route) => await ReadAsync(await _client.GetAsync(new Uri(route, UriKind.RelativeOrAbsolute)));
@@ -48,23 +66,23 @@ internal sealed partial class ConsoleSite(WebApplication app) : IAsyncDisposable
     }
 
     /// <summary>Opens the form of an action, and returns what its button does.</summary>
-    public async Task<Func<Task<Shown>>> OpenFormAsync(string route)
+    public async Task<Func<Task<Shown>>> OpenFormAsync(string route, string secret = "")
     {
         var form = await GetAsync(route);
         var field = HiddenField().Match(form.Text) is { Success: true } found ? found.Groups : throw new InvalidDataException($"{form}");
         return async () =>
         {
-            using var content = new FormUrlEncodedContent([new(field[1].Value, field[2].Value)]);
+            using var content = new FormUrlEncodedContent([new(field[1].Value, field[2].Value), new("secret", secret)]);
             return await ReadAsync(await _client.PostAsync(new Uri(route, UriKind.Relative), content));
         };
     }
 
-    public async Task<Shown> ConfirmAsync(string route) => await (await OpenFormAsync(route))();
+    public async Task<Shown> ConfirmAsync(string route, string secret = "") => await (await OpenFormAsync(route, secret))();
 
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
-        await app.DisposeAsync();
+        await (app?.DisposeAsync() ?? default);
     }
 
     private static async Task<Shown> ReadAsync(HttpResponseMessage response)

@@ -82,6 +82,36 @@ public sealed class TransactionOverviewSpec
     }
 
     [Fact]
+    public void A_call_between_its_attempts_should_have_a_row_with_the_fault_of_its_participant_or_of_one_like_it()
+    {
+        var lists = Lists();
+        lists[0] = lists[0] with { Calls = [Call("order-17", TransactionStatus.Waiting)] };
+        Assert.Equal("waits until wallet/ada, invoices can take the request", CauseOf(lists));
+
+        lists[1] = lists[1] with { Faults = [new("entity:wallet/eve", "cannot recover. The row is damaged.")] };
+        Assert.Equal("waits until wallet/ada, invoices can take the request", CauseOf(lists));
+
+        lists[1] = lists[1] with { Faults = [new("entity:wallet/bob", "cannot write to its journal.") { IsOfJournal = true }] };
+        Assert.Equal("wallet/ada is needed, while wallet/bob cannot write to its journal.", CauseOf(lists));
+
+        lists[2] = lists[2] with { Faults = [new(Wallet, "cannot recover.") { IsOfJournal = true }] };
+        Assert.Equal("wallet/ada cannot recover.", CauseOf(lists));
+    }
+
+    [Fact]
+    public void A_call_and_its_attempt_should_be_one_row_that_blames_the_voters_only_without_a_fault()
+    {
+        var lists = Lists(Coordinator(First, "n2", Acceptors));
+        lists[0] = lists[0] with { Calls = [Call(First, TransactionStatus.Attempting)] };
+        Assert.Equal($"waits for the decision of {Majority}", CauseOf(lists));
+
+        lists[1] = lists[1] with { Faults = [new(Wallet, "cannot write to its journal.") { IsOfJournal = true }] };
+
+        var row = Assert.Single(TransactionOverview.Of(lists).Transactions);
+        Assert.Equal(("wallet/ada cannot write to its journal.", "n2:2", TimeSpan.FromMinutes(1)), (row.Cause.Text, row.Cause.At, row.Age));
+    }
+
+    [Fact]
     public void A_young_transaction_should_blame_nobody_for_a_report_that_is_not_yet_due()
     {
         var age = TimeSpan.FromSeconds(1.5);
@@ -155,6 +185,9 @@ public sealed class TransactionOverviewSpec
 
     private static TransactionStatus Coordinator(string id, string node, string awaited, string state = "undecided") =>
         new(new(id), CommitProtocol.PaxosCommit, $"coordinator {node}", state, TimeSpan.FromSeconds(3), awaited);
+
+    private static TransactionStatus Call(string id, string state) =>
+        new(new(id), CommitProtocol.PaxosCommit, "akka.tcp://app@n1:1", state, TimeSpan.FromMinutes(1), $"{Wallet}, {Invoices}");
 
     private static TransactionStatus AtWallet(string id, string state, string awaited = "the application") =>
         new(new(id), CommitProtocol.PaxosCommit, WalletPath, state, TimeSpan.FromSeconds(3), awaited) { Participant = Wallet };

@@ -92,7 +92,7 @@ public sealed class BrokenEntitySpec : IAsyncLifetime
     {
         await UntilAsync(() => ActiveTransactions.Get(_system).List().Count == 0);
 
-        var failure = new FailRecovery(new ParticipantFailuresSpec.SqlFailure(state));
+        var failure = new FailRecovery(new ParticipantConditionsSpec.SqlFailure(state));
         var problems = await _region.Ask<string[]>(new ShardingEnvelope("bob", failure), Patience);
         await Begin("order", "ada").ExecuteAsync(Patience);
 

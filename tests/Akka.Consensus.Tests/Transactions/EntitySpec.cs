@@ -27,7 +27,9 @@ public abstract class EntitySpec(TransactionNode node) : IClassFixture<Transacti
     // Health lists only three participants, and the tests of a class share a node.
     public void Dispose()
     {
-        Array.ForEach([Id, $"{Id}\nvote", $"{Id}\nowner", $"{Id}\nsnapshot"], ParticipantProblems.Of(System).ResolveEntity);
+        var name = Actor is null ? "" : ParticipantWiring.NameOf(System, Actor);
+        foreach (var subject in Enum.GetValues<ParticipantCondition.Subject>())
+            ParticipantConditions.Of(System).End(new(name, subject, ActorRefs.Nobody) { PersistenceId = Id });
         GC.SuppressFinalize(this);
     }
 

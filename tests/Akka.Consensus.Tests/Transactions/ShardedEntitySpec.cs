@@ -43,16 +43,6 @@ public sealed class ShardedEntitySpec(TransactionNode node) : IClassFixture<Tran
         await UntilAsync(() => !IsReported("bank-eve"));
     }
 
-    [Fact]
-    public void Thousands_of_entities_should_take_a_few_lines()
-    {
-        var problems = new ParticipantProblems(node.System);
-        for (var i = 0; i < 3000; i++)
-            problems.ReportEntity($"entity-{i}", ActorRefs.Nobody, "It failed.", isOver: () => false);
-
-        Assert.StartsWith("At least 1000 participants", Assert.Single(problems.Degrading.Skip(3)), StringComparison.Ordinal);
-    }
-
     private bool IsReported(string text) => Problems.Degrading.Any(problem => problem.Contains(text, StringComparison.Ordinal));
 
     private Task<IActorRef> StartAsync(string type) => ClusterSharding.Get(node.System)

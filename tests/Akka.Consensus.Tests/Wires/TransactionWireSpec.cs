@@ -214,6 +214,11 @@ public sealed class TransactionWireSpec(Wire wire) : IClassFixture<Wire>
         }
 
         wire.AssertComesBack(new TransactionList("akka://a", []) { Faults = [new("a", Cause: null), new("b", "cannot recover.")] });
+        wire.AssertComesBack(new TransactionList("akka://a", [])
+        {
+            Faults = [new("b", "cannot write.") { IsOfJournal = true }],
+            Calls = [new TransactionStatus(Id, CommitProtocol.TwoPhase, "akka://a", TransactionStatus.Waiting, TimeSpan.Zero, "b")],
+        });
         wire.AssertComesBack(new TransactionList("akka://a", []) { MemberUid = 7, Format = 6 });
     }
 

@@ -7,6 +7,9 @@ namespace Akka.Consensus.Core.AtomicCommit.Backpressure;
 /// <param name="Cause">Why it cannot start or write; null if the actor runs, but is not a participant.</param>
 internal sealed record ParticipantFault(string Name, string? Cause)
 {
+    /// <summary>Whether the cause is its journal, which the other participants of its family probably share. Only for display.</summary>
+    public bool IsOfJournal { get; init; }
+
     public Abort ToAbort(ImmutableArray<string> participants) => new(AbortCause.Failed, participants.IndexOf(Name), Cause is not null
         ? $"The participant {Name} {Cause}"
         : $"The actor {Name} is not a participant. Derive it from TransactionalActor or ParticipantActor. "

@@ -20,6 +20,7 @@ public sealed partial class AtomicCommit
     private readonly SharedCallerState _state;
     private readonly SharedAdmission _admission;
     private readonly ReceiptLookups _lookups;
+    private readonly ActiveCalls _calls;
 
     private CommitSettings Settings => _consensus.Settings.Commit;
 
@@ -47,6 +48,7 @@ public sealed partial class AtomicCommit
     internal async Task<TransactionOutcome> ExecuteAsync(CallerRequest request, TimeSpan timeout, Action<InDoubt> begun,
         RequestTrace? trace, CancellationToken cancellationToken)
     {
+        using var call = _calls.Add(request.Id, request.Options.Protocol, request.Participants);
         var execution = NewExecution(request, timeout);
         var step = execution.Start(Clock.Now);
         InDoubt? latest = null;
@@ -60,6 +62,7 @@ public sealed partial class AtomicCommit
             step = verdict.Refusal is null
                 ? await AttemptAsync(next, verdict.Ticket).ConfigureAwait(false)
                 : execution.OnRefusal(Clock.Now, verdict);
+            (call.IsAttempting, call.Attempt) = (false, null);
             if (step is Step.Diagnose or Step.Lookup)
                 trace?.Begin("lookup");
             step = await InquireAsync(request, execution, step, cancellationToken).ConfigureAwait(false);
@@ -74,10 +77,11 @@ public sealed partial class AtomicCommit
         {
             Transaction? attempt = null;
             trace?.BeginAttempt();
+            call.IsAttempting = true;
             try
             {
                 var taken = await TakeSerialAsync(request, execution, cancellationToken).ConfigureAwait(false);
-                attempt = Place(AttemptIdOf(request, isFirst: latest is null), request.Participants, request.Options, taken);
+                call.Attempt = attempt = Place(AttemptIdOf(request, isFirst: latest is null), request.Participants, request.Options, taken);
                 begun(latest = new InDoubt(attempt, request));
                 var reply = await RunAttemptAsync(attempt, request, next, execution, trace?.Parent, cancellationToken)
                     .ConfigureAwait(false);

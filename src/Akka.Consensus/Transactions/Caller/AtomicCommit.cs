@@ -46,6 +46,7 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
 
         _requests = Requests.Get(system);
         _state = new SharedCallerState(FetchSerialsAsync);
+        _calls = ActiveTransactions.Get(system).Calls;
         _faults = new FaultFinder(_consensus);
         _lookups = new ReceiptLookups(_requests, Candidates, Settings);
         _admission = new SharedAdmission(Settings, ProbeAsync, system.WhenTerminated);

@@ -200,6 +200,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         DirectJournal.Attach(Context.System, this);
         base.AroundPreStart();
+        Reports.AwaitsJournal(isWrite: false);
     }
 
     /// <inheritdoc/>
@@ -207,6 +208,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
     {
         DirectJournal.Attach(Context.System, this); // Akka does not call AroundPreStart on the new instance
         base.AroundPostRestart(reason, message);
+        Reports.AwaitsJournal(isWrite: false);
     }
 
     /// <inheritdoc/>
@@ -298,11 +300,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         OnJournalFailure(isWrite: true, cause, () => base.OnPersistFailure(cause, @event, sequenceNr));
 
     /// <inheritdoc/>
-    protected override void OnRecoveryFailure(Exception reason, object? message = null)
-    {
-        Reports.ReportFailure(reason);
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
         OnJournalFailure(isWrite: false, reason, () => base.OnRecoveryFailure(reason, message));
-    }
 
     /// <summary>Passes an authorized message to the role.</summary>
     private protected virtual void Take(Packet packet)
@@ -451,7 +450,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         }
         else
         {
-            Problems.ResolveOwn(PersistenceId, Self);
+            Reports.RecoveredSoundly();
         }
 
         return result.MayServe;
@@ -515,13 +514,18 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers, IP
         _timers.CancelAll();
         _lease?.Stop();
         Traces.EndAll();
+        Reports.Stopped();
         Wiring.Leave();
     }
 
     /// <summary>Each message starts a failed entity again, so Akka's log entry is limited in rate too.</summary>
     private void OnJournalFailure(bool isWrite, Exception cause, Action logInAkka)
     {
-        if (!Reports.Failed(isWrite, cause))
+        if (isWrite)
+            Reports.ReportFailedWrite(cause);
+        else
+            Reports.ReportFailure(cause);
+        if (!Reports.MayLogFailure(isWrite))
             return;
         logInAkka();
         if (!ParticipantSupervision.IsSupervised(Self) && !MovableParticipants.StartsOnDemand(Self))

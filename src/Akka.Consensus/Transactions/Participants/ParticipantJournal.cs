@@ -61,6 +61,8 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
 
     private Action Begin(object row, Action? done)
     {
+        if (_rows.Count == 0)
+            reports.AwaitsJournal(isWrite: true);
         _rows.Enqueue(row);
         snapshots.Stored();
         _writes.Begin();
@@ -70,6 +72,8 @@ internal sealed class ParticipantJournal(Eventsourced actor, ParticipantRecovery
         {
             _rows.Dequeue();
             reports.Succeeded(isWrite: true);
+            if (_rows.Count > 0)
+                reports.AwaitsJournal(isWrite: true);
             try
             {
                 done?.Invoke();

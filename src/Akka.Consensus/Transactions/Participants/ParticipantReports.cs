@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
@@ -6,7 +7,9 @@ using Akka.Consensus.Core.Support;
 using Akka.Consensus.Internals;
 using Akka.Consensus.Transactions.Runtime;
 using Akka.Event;
+using Akka.Pattern;
 using Akka.Persistence;
+using Subject = Akka.Consensus.Transactions.Runtime.ParticipantCondition.Subject;
 
 namespace Akka.Consensus.Transactions;
 
@@ -15,7 +18,11 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
 {
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromMinutes(5);
 
-    private readonly ParticipantFailures _failures = ParticipantFailures.Of(context.System);
+    // While a transaction or a call waits for a participant, it has tried to write again by then.
+    private static readonly TimeSpan WriteRetryTime = TimeSpan.FromSeconds(30);
+
+    private readonly ParticipantConditions _conditions = ParticipantConditions.Of(context.System);
+    private readonly IActorRef _self = context.Self;
     private readonly LogLimit _logLimit = LogLimit.Of(context.System);
     private bool _hasWritten;
 
@@ -27,23 +34,32 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
 
     private string JournalId => actor.JournalPluginId ?? "";
 
-    private string Name => role.StableName ?? ParticipantWiring.NameOf((ExtendedActorSystem)context.System, context.Self);
+    private string Name => field ??= role.StableName ?? ParticipantWiring.NameOf((ExtendedActorSystem)context.System, _self);
 
-    /// <summary>The participant is stopping, because its recovery or a write has failed.</summary>
-    /// <returns>Whether to log that.</returns>
-    public bool Failed(bool isWrite, Exception cause)
-    {
-        _failures.Add(Name, isWrite, cause, isLasting: cause is EntityStateException || ParticipantFailures.IsAboutData(cause));
-        return _logLimit.TryPass(isWrite ? "failed write" : "failed recovery", Id);
-    }
+    private IActorRef Owner => MovableParticipants.ShardOf(_self) ?? context.Parent;
+
+    /// <summary>Whether to log that the participant is stopping, because its recovery or a write has failed.</summary>
+    public bool MayLogFailure(bool isWrite) => _logLimit.TryPass(isWrite ? "failed write" : "failed recovery", Id);
+
+    /// <summary>The participant has begun to wait for its recovery, or for its next write.</summary>
+    public void AwaitsJournal(bool isWrite) => _conditions.BeginWait(_self, Name, isWrite);
 
     /// <summary>The participant has recovered, or has stored an event.</summary>
     public void Succeeded(bool isWrite)
     {
-        _failures.JournalWorked(JournalId);
-        if (!_hasWritten)
-            _failures.Clear(Name, hasWritten: _hasWritten = isWrite);
+        _conditions.EndWait(_self);
+        _conditions.JournalWorked(JournalId, isWrite);
+        if (_hasWritten)
+            return;
+
+        // Failed writes count until it has also written. Each stops the actor, so only its first write can end them.
+        _conditions.End(About(Subject.Refusal));
+        if (isWrite)
+            _conditions.End(About(Subject.Write));
+        _hasWritten = isWrite;
     }
+
+    public void Stopped() => _conditions.EndWait(_self);
 
     public void LogRefusal(TransactionId id, Exception cause)
     {
@@ -82,16 +98,50 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
         }
     }
 
-    /// <summary>An id that the database refuses has no history. It is a mistake in a request, which must not degrade health.</summary>
+    /// <summary>The participant cannot build its state.</summary>
     public void ReportFailure(Exception cause)
     {
-        var isPermanent = cause is EntityStateException;
-        if (isPermanent || !ParticipantFailures.IsRefusedByDatabase(cause))
+        var (isPermanent, text) = (cause is EntityStateException, ParticipantFailures.Describe("cannot recover", cause));
+        var isLasting = isPermanent || ParticipantFailures.IsAboutData(cause);
+        if (!isPermanent && ParticipantFailures.IsRefusedByDatabase(cause))
+        {
+            // An id that the database refuses has no history. It is a mistake in a request, which must not degrade health.
+            ReportSilence(text);
+        }
+        else if (!isLasting && (JournalScan.IsOutage(cause) || cause is RecoveryTimedOutException))
+        {
+            ReportOutage(ParticipantFailures.Describe("cannot recover, because its journal or snapshot store is unavailable", cause));
+        }
+        else
         {
             // A driver quotes a connection string that it cannot read.
-            Report(Id, $"The participant {Id} cannot recover. {Security.SecretText.Hide(cause.Message)}", isPermanent,
-                !isPermanent && JournalScan.IsOutage(cause));
+            var problem = $"The participant {Id} cannot recover. {Security.SecretText.Hide(cause.Message)}";
+            _conditions.Report(Degraded(Subject.State, problem, isPermanent) with { Cause = text, IsLasting = isLasting });
         }
+    }
+
+    /// <summary>A journal that can be read may still refuse writes, so a recovery ends the report only if no write fails again.</summary>
+    public void ReportFailedWrite(Exception cause)
+    {
+        var text = ParticipantFailures.Describe("cannot write to its journal", cause);
+        if (ParticipantFailures.IsAboutData(cause))
+        {
+            _conditions.Report(About(Subject.Write) with { Cause = text, IsLasting = true });
+            return;
+        }
+
+        var (conditions, journal, since, owner) = (_conditions, JournalId, Clock.Now, Owner);
+        _conditions.Report(About(Subject.Write) with
+        {
+            Cause = text,
+            Problem = $"The participant {Id} {text}",
+
+            // After a move, the database may refuse the first write, because it collides with the last one of the previous instance.
+            MayBeTransient = cause is not OpenCircuitException && cause.GetBaseException() is not (TimeoutException or SocketException),
+            IsOver = () => owner.HasStopped() || Clock.Now - since > ProblemLifetime
+                || conditions.HasJournalWorked(journal, isWrite: true, since)
+                || (Clock.Now - since > WriteRetryTime && conditions.HasJournalWorked(journal, isWrite: false, since)),
+        });
     }
 
     /// <summary>Logs a problem, which degrades health until the participant recovers without one.</summary>
@@ -100,51 +150,66 @@ internal sealed class ParticipantReports(IActorContext context, IPersistentIdent
         var effect = !result.MayServe ? "refuses to start"
             : result.MayVote ? "may have a wrong state"
             : "may have a wrong state, so it refuses transactions and commands";
-        LogAndReport(Id, $"The participant {Id} {effect}. {result.Problem}");
-        if (!result.MayServe)
-            ReportSilence($"{effect}. {result.Problem}");
+        LogAndReport(Subject.State, $"The participant {Id} {effect}. {result.Problem}",
+            lastingCause: result.MayServe ? null : $"{effect}. {result.Problem}");
     }
+
+    public void RecoveredSoundly() => _conditions.End(About(Subject.State));
 
     /// <summary>Gives the callers a cause if the participant does not vote at all.</summary>
     /// <param name="symptom">Completes the sentence "The participant X".</param>
-    public void ReportSilence(string symptom) => _failures.AddRefusal(Name, symptom);
+    public void ReportSilence(string symptom) => _conditions.Report(About(Subject.Refusal) with { Cause = symptom, IsLasting = true });
 
     /// <summary>The next instance would fail in the same way, so only a snapshot ends the report.</summary>
-    public void ReportNoSnapshots(long events, string cause) => Report($"{Id}\nsnapshot",
-        $"The participant {Id} has stored {events} events without a snapshot, and each recovery replays them. {cause}", isPermanent: true);
+    public void ReportNoSnapshots(long events, string cause) => _conditions.Report(Degraded(Subject.Snapshot,
+        $"The participant {Id} has stored {events} events without a snapshot, and each recovery replays them. {cause}", isPermanent: true));
 
-    public void SnapshotSaved() => Problems.ResolveEntity($"{Id}\nsnapshot");
+    public void SnapshotSaved() => _conditions.End(About(Subject.Snapshot));
 
     /// <summary>The journal has no trace of this loss, so a recovery must not end the report.</summary>
-    public void ReportLostVote(TransactionId id) => LogAndReport($"{Id}\nvote",
+    public void ReportLostVote(TransactionId id) => LogAndReport(Subject.LostVote,
         $"Transaction {id} was committed, but the journal of {Id} has lost its vote. Check that the operation was applied, and that "
         + "the journal is durable and the same on all nodes. Then restart this process to end the report.");
 
     /// <summary>The actors take the database from each other at each restart, so a recovery must not end the report.</summary>
-    public void ReportDuplicate() => LogAndReport($"{Id}\nduplicate",
+    public void ReportDuplicate() => LogAndReport(Subject.Duplicate,
         $"The PostgreSQL participant {Id} runs more than once, and only the actor that started last can vote. Replace the actors on all "
         + "nodes with one cluster singleton, which WithPostgresParticipant starts. This report ends when this process restarts.");
 
-    private void LogAndReport(string key, string problem)
+    private void LogAndReport(Subject subject, string problem, string? lastingCause = null)
     {
-        Report(key, problem, isPermanent: true);
+        var condition = Degraded(subject, problem, isPermanent: true);
+        _conditions.Report(lastingCause is null ? condition : condition with { Cause = lastingCause, IsLasting = true });
         if (_logLimit.TryPass("problem with their state", problem))
             log.Error("{0}", problem);
     }
 
+    /// <summary>The report of an entity ends with the outage, because the next message starts the entity.</summary>
+    private void ReportOutage(string cause)
+    {
+        var condition = Degraded(Subject.State, $"The participant {Id} {cause}", isPermanent: false) with { Cause = cause };
+        var (conditions, journal, since) = (_conditions, JournalId, condition.At);
+        _conditions.Report(!MovableParticipants.StartsOnDemand(_self) ? condition : condition with
+        {
+            IsOver = () => condition.IsOver() || conditions.HasJournalWorked(journal, isWrite: false, since)
+                || conditions.HasJournalWorked(journal, isWrite: true, since),
+        });
+    }
+
     /// <summary>
     /// A recovery on another node does not clear the report here. So the report ends with the entity's shard. It expires if nothing here
-    /// would show its end: a singleton may have moved, and nobody may call an entity again. That of an entity in an outage ends with the
-    /// outage, because the next message starts the entity.
+    /// would show its end: a singleton may have moved, and nobody may call an entity again.
     /// </summary>
-    private void Report(string key, string problem, bool isPermanent, bool isOutage = false)
+    private ParticipantCondition Degraded(Subject subject, string problem, bool isPermanent)
     {
-        var (self, shard, since) = (context.Self, MovableParticipants.ShardOf(context.Self), Clock.Now);
-        var owner = shard ?? context.Parent;
-        var expires = role.StableName is not null && (shard is null || !isPermanent);
-        var (failures, failedJournal) = (_failures, isOutage && MovableParticipants.StartsOnDemand(self) ? JournalId : null);
-        Problems.ReportEntity(key, self, problem, isOver: () => owner.HasStopped()
-            || (expires && self.HasStopped() && Clock.Now - since > ProblemLifetime)
-            || (failedJournal is not null && failures.HasJournalWorked(failedJournal, since)));
+        var (self, owner, since) = (_self, Owner, Clock.Now);
+        var expires = role.StableName is not null && (MovableParticipants.ShardOf(self) is null || !isPermanent);
+        return About(subject) with
+        {
+            Problem = problem,
+            IsOver = () => owner.HasStopped() || (expires && self.HasStopped() && Clock.Now - since > ProblemLifetime),
+        };
     }
+
+    private ParticipantCondition About(Subject subject) => new(Name, subject, _self) { PersistenceId = Id };
 }

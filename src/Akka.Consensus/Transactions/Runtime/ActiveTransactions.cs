@@ -24,6 +24,9 @@ internal sealed class ActiveTransactions : IExtension
     private sealed record Entry(TransactionId Id, CommitProtocol Protocol, string State, TimeSpan Since, string Awaited,
         bool IsPrecautionary = false, string? Participant = null, QueueWait? Wait = null);
 
+    /// <summary>The calls of this process. One that waits between its attempts is known to no coordinator or participant.</summary>
+    public ActiveCalls Calls { get; } = new();
+
     /// <summary>Gets the instance of an ActorSystem.</summary>
     public static ActiveTransactions Get(ActorSystem system) => SystemExtension<ActiveTransactions>.Of(system, _ => new());
 

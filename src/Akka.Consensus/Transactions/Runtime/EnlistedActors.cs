@@ -19,7 +19,7 @@ internal static class EnlistedActors
         var actors = Find(system, name).ToList();
         if (actors.Exists(actor => !MayVote(actor, MovableParticipants.IsName(name))))
             return new ParticipantFault(name, Cause: null);
-        var cause = ParticipantFailures.Of(system).FindLasting(name) ?? (actors.Count == 0 ? TryFactory(system, name) : null);
+        var cause = ParticipantConditions.Of(system).FindLasting(name) ?? (actors.Count == 0 ? TryFactory(system, name) : null);
         return cause is null ? null : new ParticipantFault(name, cause);
     }
 

@@ -68,7 +68,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         if (message is Tick)
             OnTick();
         else if (message is Event.Error { Cause: ActorInitializationException { Actor: { } actor } failure })
-            ParticipantFailures.Of(_system).AddFailedCreation(actor, failure);
+            ParticipantConditions.Of(_system).ReportFailedCreation(actor, failure);
         else if (message is Packet { Message: Frame frame } framed)
             _peers.Frames.Deliver(framed, frame, Sender);
         else if (message is Packet { RelayTo: { } participant } relayed)
@@ -87,7 +87,11 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         var self = _system.Provider.DefaultAddress;
         string?[] found =
             [_active.DescribeStuck(_settings.TransactionStuckAfter), .. ParticipantProblems.Of(_system).Degrading.Take(MaxProblems)];
-        List<string> problems = [.. found.OfType<string>().Select(p => PlainText.Shorten($"On {self}: {p}", ReportedProblems.MaxLength))];
+
+        // The CLI cannot know how this application writes its settings.
+        var names = SettingNames.Of(_system);
+        List<string> problems =
+            [.. found.OfType<string>().Select(p => PlainText.Shorten($"On {self}: {names.In(p)}", ReportedProblems.MaxLength))];
         var nodes = _system.Settings.HasCluster ? _peers.MembersWithNode : [];
         if (problems.Count > 0 || _hadProblems)
             nodes = nodes.Concat(_peers.Places).Append(self);
@@ -130,14 +134,19 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
 
     private TransactionList List(string process)
     {
-        var all = _active.List();
-        var oldest = Pieces.Of(all, t => t.Size, maxItems: ActiveTransactions.MaxItems).FirstOrDefault() ?? [];
+        var (all, allCalls) = (_active.List(), _active.Calls.List(process));
+        var calls = Oldest(allCalls, Pieces.MaxBytes / 2);
+        var oldest = Oldest(all, Pieces.MaxBytes - calls.Sum(call => call.Size));
         return new TransactionList(process, oldest)
         {
             Node = _settings.NodeId.Value,
-            IsTruncated = oldest.Count < all.Count || oldest.Count == ActiveTransactions.MaxItems,
-            Faults = ParticipantFailures.Of(_system).ListLasting(MaxFaults),
+            Calls = calls,
+            IsTruncated = oldest.Count < all.Count || oldest.Count == ActiveTransactions.MaxItems || calls.Count < allCalls.Count,
+            Faults = ParticipantConditions.Of(_system).ListBlocking(MaxFaults),
         };
+
+        static IReadOnlyList<TransactionStatus> Oldest(IEnumerable<TransactionStatus> reports, int bytes) =>
+            Pieces.Of(reports, report => report.Size, bytes, ActiveTransactions.MaxItems).FirstOrDefault() ?? [];
     }
 
     /// <summary>The last address of a replaced voter stays known, but no response is expected from there.</summary>
