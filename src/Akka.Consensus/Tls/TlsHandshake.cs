@@ -105,7 +105,7 @@ internal abstract class TlsHandshake
         Action<SslStream, SslStreamCertificateContext, RemoteCertificateValidationCallback> authenticate)
     {
         var stream = new SslStream(new NetworkStream(socket, ownsSocket: false), leaveInnerStreamOpen: false);
-        string? refused = null;
+        var (refused, isUnanswered) = (default(string), false);
         try
         {
             authenticate(stream, GetOwn(), (_, certificate, chain, _) =>
@@ -119,13 +119,21 @@ internal abstract class TlsHandshake
         }
         catch (Exception failure)
         {
+            // This process ends a handshake that takes too long by closing its socket.
+            isUnanswered = refused is null && socket.SafeHandle.IsClosed;
+
             // Whatever a stranger sends, even a malformed certificate, must only end its own connection.
             refused ??= $"the TLS handshake failed ({(failure.InnerException ?? failure).Message.ReplaceLineEndings(" ").TrimEnd('.')})";
         }
 
         var withoutPort = peer.LastIndexOf(':') is > 0 and var colon ? peer[..colon] : peer;
         if (_refusals.TryPass("refused handshake", $"{withoutPort} {refused}"))
-            Warn($"TLS: Refused {peer}: {refused.TrimEnd('.')}.");
+        {
+            Warn(isUnanswered
+                ? $"TLS: No response came from {peer} in time. It may be paused or overloaded. No certificate was refused."
+                : $"TLS: Refused {peer}: {refused.TrimEnd('.')}.");
+        }
+
         stream.Dispose();
         return null;
     }

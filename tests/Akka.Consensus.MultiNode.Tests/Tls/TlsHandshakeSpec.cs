@@ -45,6 +45,28 @@ public sealed class TlsHandshakeSpec : IDisposable
         Assert.False(linked.Pending());
     }
 
+    [Fact]
+    public async Task A_peer_that_does_not_respond_should_not_be_called_refused()
+    {
+        using var paused = Listen();
+        using var ours = new TestAuthority("ours");
+        using var own = ours.Issue("node");
+        var warning = new TaskCompletionSource<string>();
+        var handshake = TlsHandshake.Create(Settings(ours, own), text => warning.TrySetResult(text), _timers)!;
+        var peer = (IPEndPoint)paused.LocalEndpoint;
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(peer);
+        using var accepted = await paused.AcceptSocketAsync();
+        var connecting = Task.Run(() => handshake.Connect(socket, new Actor.Address("akka.ssl.tcp", "app", "127.0.0.1", peer.Port)));
+        await UntilAsync(() => accepted.Available > 0);
+
+        // That is how a timeout ends a handshake.
+        socket.Dispose();
+
+        Assert.Null(await connecting.WaitAsync(Patience));
+        Assert.Matches($"^TLS: No response came from .*:{peer.Port}", await warning.Task.WaitAsync(Patience));
+    }
+
     public void Dispose()
     {
         _timers.Stop();
