@@ -10,6 +10,6 @@ internal static class SecondGroup
     [
         $"A second group runs among this group's peers: {Printable.Text(string.Join(", ", foreignMembers))}. Locks of the two groups do "
             + "not exclude each other. Stop the nodes of the wrong group and empty their data directories, or correct "
-            + "akka.consensus.peers.",
+            + "akka.consensus.peers (the option Peers).",
     ];
 }

@@ -115,7 +115,7 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         if (answer.Failure is { Reason: AcquireFailure.NotPermitted })
         {
             throw new UnauthorizedAccessException("Removing a member requires the voters' operator secret. Set "
-                + $"{LockClientSettings.OperatorSecretVariable} or akka.consensus.operator-secret.");
+                + $"{LockClientSettings.OperatorSecretVariable} or akka.consensus.operator-secret (the option OperatorSecret).");
         }
 
         return answer.Handle ?? throw new OperationRefusedException("Another member is being removed, or the quorum was lost. Try again.");
