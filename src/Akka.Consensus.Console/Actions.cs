@@ -16,9 +16,20 @@ internal sealed record Plan(string Title, IReadOnlyList<string> Effects, Func<st
     public bool EndsConsole { get; init; }
 }
 
+/// <summary>The page that shows an action's effect.</summary>
+internal sealed record Origin(string Title, string Url)
+{
+    public static Origin Overview { get; } = new("the overview", "./");
+
+    public Html Button => Parts.Button($"Back to {Title}", Url);
+}
+
 /// <summary>What operators can do. The address of an action names what was shown: a token, a client, or the leader's ballot.</summary>
 internal static class Actions
 {
+    public const string ReadOnly =
+        "You have read-only access. Actions require the actionPolicy that the application passes to MapConsensusConsole.";
+
     /// <summary>Each throws <see cref="OperationRefusedException"/> if what was shown no longer holds.</summary>
     public static IReadOnlyList<(string Route, Func<ActorSystem, IQueryCollection, Task<Plan>> Plan)> All { get; } =
     [
@@ -32,6 +43,17 @@ internal static class Actions
         ("leave", (system, query) => NodeActions.RemoveAsync(system, Text(query, "member"), isGraceful: true)),
         ("down", (system, query) => NodeActions.RemoveAsync(system, Text(query, "member"), isGraceful: false)),
     ];
+
+    /// <param name="route">That of an action.</param>
+    /// <param name="name">Its parameter of that name.</param>
+    public static Origin OriginOf(string route, string name) => route switch
+    {
+        "take-away" or "end-delay" when ResourceName.IsValid(name) => new("the lock", Parts.Url("lock", ("name", name))),
+        "end-session" => new("the sessions", "sessions"),
+        "run-job" => new("the schedules", "schedules"),
+        "leave" or "down" => new("the Akka cluster", "cluster"),
+        _ => Origin.Overview,
+    };
 
     public static long Number(IQueryCollection query, string key, long? absent = null) =>
         long.TryParse(query[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && Command.IsInRange(number) ? number

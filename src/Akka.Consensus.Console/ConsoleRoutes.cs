@@ -13,10 +13,6 @@ namespace Akka.Consensus.WebConsole;
 /// <summary>Which route shows what.</summary>
 internal sealed class ConsoleRoutes(IServiceProvider services)
 {
-    private const string Policy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; form-action 'self'; base-uri 'none'; "
-        + "frame-ancestors 'none'";
-
     // The nodes of one cluster answer at about the same time.
     private static readonly TimeSpan TransactionWait = TimeSpan.FromMilliseconds(400);
 
@@ -35,22 +31,18 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
         new ConsoleRoutes(services).MapViews(group, new LiveViews(services, operatorOf));
         var forms = new ActionForms(services, operatorOf);
         foreach (var (route, plan) in Actions.All)
-            group.MapMethods(route, [HttpMethods.Get, HttpMethods.Post], Guarded(context => forms.AnswerAsync(context, plan)));
+            group.MapMethods(route, [HttpMethods.Get, HttpMethods.Post], Guarded(context => forms.AnswerAsync(context, route, plan)));
         group.MapGet(ActionForms.ResultRoute, Guarded(forms.ShowResultAsync));
-        foreach (var (file, type) in new[] { ("console.css", "text/css"), ("console.js", "text/javascript") })
-        {
-            group.MapGet(file, Guarded(context =>
-                Results.Stream(typeof(ConsoleRoutes).Assembly.GetManifestResourceStream(file)!, $"{type}; charset=utf-8")
-                    .ExecuteAsync(context)));
-        }
-
+        foreach (var (file, type, text) in Assets.All)
+            group.MapGet(file, Guarded(Results.Content(text, $"{type}; charset=utf-8").ExecuteAsync));
         return group;
     }
 
     private static RequestDelegate Guarded(RequestDelegate answer) => context =>
     {
         var headers = context.Response.Headers;
-        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers["Referrer-Policy"]) = (Policy, "nosniff", "same-origin");
+        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers["Referrer-Policy"]) =
+            (Assets.Policy, "nosniff", "same-origin");
         (headers.CacheControl, headers.Pragma) = ("no-cache, no-store", "no-cache");
         return answer(context);
     };
@@ -63,7 +55,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
     {
         Add("/", "Overview", _ => ReadOverviewAsync(), (reading, visit) => ContentionPages.First(reading, visit.MayAct));
         Add("cluster", "Akka cluster", _ => ReadAsync(ClusterActors.ReadAsync),
-            (reading, visit) => ClusterPage.Draw(reading.Value, visit.MayAct));
+            (reading, visit) => ClusterPage.Draw(reading.Value, reading.IsConfirmed, visit.MayAct));
         Add("graph", "Wait-for graph", _ => Inspector.GetContentionAsync(), (reading, _) => GraphPage.Draw(reading));
         Add("prefixes", "Prefixes", _ => Inspector.GetActivityAsync(), (reading, _) => ContentionPages.Prefixes(reading));
         Add("lock", "Lock", query => Text(query, "name") is [_, ..] name

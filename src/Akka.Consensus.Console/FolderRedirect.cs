@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Consensus.WebConsole;
@@ -19,8 +17,8 @@ internal static class FolderRedirect
         <body><p>The console's address must end with a slash. Add one. If there is one, make the proxy pass it on.</p></body></html>
         """;
 
-    private static readonly string Policy = "default-src 'none'; img-src data:; frame-ancestors 'none'; "
-        + $"script-src 'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(Script)))}'";
+    private static readonly string Policy =
+        $"default-src 'none'; img-src data:; frame-ancestors 'none'; script-src {Assets.HashOf(Script)}";
 
     public static Task SendAsync(HttpContext context)
     {

@@ -74,8 +74,13 @@ internal sealed class LiveViews(IServiceProvider services, Func<HttpContext, Tas
 
     private static Html Content<T>(View<T> view, Reading<T> reading, Visit visit) => $"""
         {(Diagnosis.Caveat(reading) is { } caveat ? Parts.Notice("warn", caveat) : Html.None)}{view.Draw(reading, visit)}
-        <p class="quiet source">Read from {reading.AnsweredBy} at {reading.ReadAt.UtcDateTime:HH:mm:ss} UTC.</p>
+        <p class="quiet source" data-state="{StateOf(reading)}">Read from {reading.AnsweredBy} at {reading.ReadAt.UtcDateTime:HH:mm:ss} UTC.
+        {(visit.MayAct ? "" : Actions.ReadOnly)}</p>
         """;
+
+    /// <summary>For the corner of the page.</summary>
+    private static string StateOf<T>(Reading<T> reading) =>
+        reading.IsConfirmed ? "live" : reading.MinimumAge is { } age ? $"unconfirmed, at least {Words.Of(age)} old" : "unconfirmed";
 
     private async Task<Visit> VisitOfAsync(HttpContext context) =>
         new(context.Request.Query, MayAct: await operatorOf(context).ConfigureAwait(false) is not null);

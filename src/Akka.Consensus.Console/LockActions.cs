@@ -38,10 +38,11 @@ internal static class LockActions
         var details = await locks.DescribeAsync(name).ConfigureAwait(false);
         var ended = new OperationRefusedException($"'{name}' has no lock delay for token {token}. It may already have ended. {NoChange}");
         var kept = details.KeptBack.FirstOrDefault(k => $"{k.Token}" == token) ?? throw ended;
+        var early = kept.Remaining is { } left ? $", {Words.Of(left)} early" : "";
         return new Plan("End the delay",
         [
-            $"The lock delay of {Words.Of(kept.Delay)} on '{name}' ends now. {Words.Process(kept.Client)} asked for it, so that its work "
-                + "has stopped before the next holder begins.",
+            $"The lock delay of {Words.Of(kept.Delay)} on '{name}' ends now{early}. {Words.Process(kept.Client)} asked for it, so that "
+                + "its work has stopped before the next holder begins.",
             "If that work still runs, only fencing tokens protect the resource.",
             Afterwards(details, lost: [], isDelayed: details.KeptBack.Count > 1),
         ], async by => await locks.EndDelayAsync(name, kept.Token, by).ConfigureAwait(false)
@@ -56,13 +57,17 @@ internal static class LockActions
         // After a restore, another client's session may have the same number.
         var open = await ((ReplicatedLocks)locks).ListSessionsAsync(withExamples: true, timeout: null, default).ConfigureAwait(false);
         var session = open.FirstOrDefault(s => s.Session == number && s.Client == client) ?? throw ended;
+        var delays = await DescribeDelaysAsync(locks, session).ConfigureAwait(false);
         return new Plan("End session",
         [
             $"{session.Node ?? Words.Process(session.Client)} loses session {number}, and with it all its locks, leases and "
                 + $"places in queues: {session.Requests} at present." + (session.Examples is [] ? "" : $" It {Words.RequestsOf(session)}."),
+            .. delays,
             Fencing,
             "Its next request opens a new session.",
-        ], async by => await EndAsync(by).ConfigureAwait(false) ? $"Session {number} was closed." : throw ended);
+        ], async by => await EndAsync(by).ConfigureAwait(false)
+            ? string.Join(' ', [$"Session {number} was closed.", .. delays])
+            : throw ended);
 
         async Task<bool> EndAsync(string by)
         {
@@ -78,6 +83,21 @@ internal static class LockActions
                 return true;
             }
         }
+    }
+
+    /// <summary>A session lists only a few of its locks, but those with a delay first.</summary>
+    private static async Task<List<string>> DescribeDelaysAsync(IReplicatedLocks locks, SessionStatus session)
+    {
+        var names = session.Examples.Where(request => request.IsHeld).Select(request => request.Name).Distinct();
+        var held = await Task.WhenAll(names.Select(name => locks.DescribeAsync(name))).ConfigureAwait(false);
+        List<string> delays =
+        [
+            .. from details in held
+               let delay = details.Holders.Where(h => h.Request.Session.Value == session.Session).Max(h => (TimeSpan?)h.Delay)
+               where delay > TimeSpan.Zero
+               select $"A lock delay keeps '{details.Name}' from others for {Words.Of(delay)}, unless you end it on the lock's page.",
+        ];
+        return delays.Count > 0 && session.Requests > session.Examples.Count ? [.. delays, "Further locks may have delays too."] : delays;
     }
 
     private static (long Session, long Owner) OwnerOf(ClaimStatus claim) => (claim.Request.Session.Value, claim.Owner);

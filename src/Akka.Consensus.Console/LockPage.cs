@@ -75,7 +75,8 @@ internal static class LockPage
 
     private static Html Delay(string name, KeptBackStatus kept, bool mayAct) => $"""
         <div class="notice warn">A lock delay of {Words.Of(kept.Delay)} is in effect, because {Words.Process(kept.Client)} lost token
-        {kept.Token}. {(mayAct ? Button("End the delay", Url("end-delay", ("name", name), ("token", kept.Token))) : None)}</div>
+        {kept.Token}.{(kept.Remaining is null ? "" : $" It {Words.EndOf(kept)}.")}
+        {(mayAct ? Button("End the delay", Url("end-delay", ("name", name), ("token", kept.Token))) : None)}</div>
         """;
 
     private static bool IsLost(Turn turn) => turn.State is "lost" or "revoked" or "deadlocked";

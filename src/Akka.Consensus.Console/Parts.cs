@@ -15,15 +15,15 @@ internal static class Parts
     ];
 
     /// <summary>A whole page. The form is outside the part that is replaced, so that typing is not disturbed.</summary>
-    public static Html Document(string title, Html content, bool isLive, Html? form = null) => $"""
+    public static Html Document(string title, Html content, bool isLive, Html? form = null, Html? assets = null) => $"""
         <!DOCTYPE html>
         <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-        <title>{title} · Akka.Consensus</title><link rel="icon" href="data:,"><link rel="stylesheet" href="console.css">
-        <script src="console.js" defer></script></head>
+        <title>{title} · Akka.Consensus</title><link rel="icon" href="data:,">{assets ?? Assets.Linked}</head>
         <body><header><b>Akka.Consensus</b><nav aria-label="Pages">{Join(Menu, item =>
             $"""<a href="{item.Route}" aria-current="{(item.Title == title ? "page" : "false")}">{item.Title}</a>""")}</nav></header>
         <main><div class="title"><h1>{title}</h1><span id="age" class="quiet"></span></div>
-        <p id="stale" class="notice bad" role="alert" hidden></p>{form}<div id="{(isLive ? "live" : "still")}">{content}</div></main>
+        <p id="stale" class="notice bad" role="alert" hidden></p>{form}
+        <div id="{(isLive ? "live" : "still")}" tabindex="-1">{content}</div></main>
         </body></html>
         """;
 
@@ -90,8 +90,8 @@ internal static class Parts
 
     public static Html Incidents<T>(IReadOnlyCollection<Incident> incidents, Reading<T> reading)
     {
-        const string Unrecorded = "Without a quorum, holders lose their locks within session-ttl. Those losses are recorded only after the "
-            + "quorum returns. Until then, see the holders' logs.";
+        const string Unrecorded = "Without a quorum, holders lose their locks when their sessions expire. Those losses are recorded "
+            + "only after the quorum returns. Until then, see the holders' logs.";
         var table = Table("Incidents", "Ago#|Event", incidents, i => [Words.Of(reading.ReadAt - i.Time), Prose(Words.Of(i))],
             reading.IsConfirmed ? "The leader has recorded no deadlock, loss or change of leader since its start." : Unrecorded);
         return reading.IsConfirmed || incidents.Count == 0 ? table : Of($"""{table}<p class="quiet">{Unrecorded}</p>""");

@@ -91,6 +91,9 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
     /// <summary>The newest version whose formats the members may write.</summary>
     public int Level { get; init; } = 1;
 
+    /// <summary>How long the node has had no working leader; null if it has one, or has had none since its start.</summary>
+    public TimeSpan? LeaderlessFor { get; init; }
+
     /// <inheritdoc cref="Members.Membership.HasSeats"/>
     public bool HasSeats { get; init; }
 

@@ -100,9 +100,10 @@ internal sealed record EventsJson(int Count, long Since, IReadOnlyList<EventJson
 
 internal sealed record TakenJson(string Holder, long Session, string Token);
 
-internal sealed record KeptBackJson(string Client, string Token, double Seconds)
+internal sealed record KeptBackJson(string Client, string Token, double Seconds, double? RemainingSeconds)
 {
-    public static KeptBackJson Of(KeptBackStatus kept) => new(kept.Client, $"{kept.Token}", kept.Delay.TotalSeconds);
+    public static KeptBackJson Of(KeptBackStatus kept) =>
+        new(kept.Client, $"{kept.Token}", kept.Delay.TotalSeconds, kept.Remaining?.TotalSeconds);
 }
 
 internal sealed record ReleaseJson(string Name, string By, int Count, IReadOnlyList<TakenJson> Taken, IReadOnlyList<KeptBackJson> Freed);

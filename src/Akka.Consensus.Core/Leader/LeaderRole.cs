@@ -37,6 +37,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     // Until then, clients are sent to the first leader of a new configuration. At most half an election timeout ahead.
     private TimeSpan _deferUntil = TimeSpan.MinValue;
+    private TimeSpan? _hadLeaderAt;
 
     // Null unless this node has seen its configuration begin, with another node as the first leader.
     private FirstLeaderPrecedence? _precedence;
@@ -258,6 +259,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     public void Tick(TimeSpan now, Effects effects)
     {
+        if (HasLeader)
+            _hadLeaderAt = now;
         if (!_isAdmitted)
             effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
         if (election.IsContent && election.Leader.Node != self)
@@ -548,6 +551,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             .ToList();
         return new StatusAnswer(id, self, election.Leader, HasLeader, voters)
         {
+            LeaderlessFor = HasLeader ? null : now - _hadLeaderAt,
             Level = Membership.Level,
             HasSeats = Membership.HasSeats,
             Machines = Machines?.Describe(now) ?? [],

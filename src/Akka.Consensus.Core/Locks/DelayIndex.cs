@@ -13,6 +13,9 @@ internal sealed class DelayIndex(LockStore locks, SessionUsage usage)
     private readonly SortedDictionary<FencingToken, LockDelay> _delays = [];
     private readonly List<DelayChange> _changes = [];
 
+    // On the clock of this replica. Only for display, and not part of a snapshot.
+    private readonly Dictionary<FencingToken, TimeSpan> _begunAt = [];
+
     public IReadOnlyCollection<LockDelay> All => _delays.Values;
 
     /// <summary>What has changed since the last <see cref="ClearChanges"/>, in order.</summary>
@@ -26,9 +29,13 @@ internal sealed class DelayIndex(LockStore locks, SessionUsage usage)
     /// <summary>The delays of one lock, oldest grant first.</summary>
     public IEnumerable<LockDelay> Of(NamedLock named) => named.Delays.Select(token => _delays[token]);
 
+    /// <summary>When this replica applied the loss; null if it was catching up.</summary>
+    public TimeSpan? BeginOf(FencingToken token) => _begunAt.TryGetValue(token, out var at) && at != History.NoTime ? at : null;
+
     /// <summary>Starts a delay, or starts it again.</summary>
-    public void Begin(LockDelay delay)
+    public void Begin(LockDelay delay, TimeSpan now)
     {
+        _begunAt[delay.Token] = now;
         if (_delays.TryGetValue(delay.Token, out var earlier))
             usage.AddDelay(earlier.Client, -LockFootprint.OfDelay(earlier.Name));
         usage.AddDelay(delay.Client, LockFootprint.OfDelay(delay.Name));
@@ -41,6 +48,7 @@ internal sealed class DelayIndex(LockStore locks, SessionUsage usage)
     public NamedLock End(LockDelay delay)
     {
         _delays.Remove(delay.Token);
+        _begunAt.Remove(delay.Token);
         usage.AddDelay(delay.Client, -LockFootprint.OfDelay(delay.Name));
         var named = locks.Find(delay.Name)!;
         named.Delays.Remove(delay.Token);
@@ -53,6 +61,7 @@ internal sealed class DelayIndex(LockStore locks, SessionUsage usage)
         foreach (var delay in _delays.Values)
             usage.AddDelay(delay.Client, -LockFootprint.OfDelay(delay.Name));
         _delays.Clear();
+        _begunAt.Clear();
         _changes.Clear();
     }
 }

@@ -27,10 +27,13 @@ internal partial class LockTable
 
     public void CaughtUpAt(TimeSpan now) => _caughtUpAt = now;
 
-    /// <summary>The application's locks come first, because a member of a cluster may hold thousands of leases.</summary>
+    /// <summary>
+    /// The application's locks come first, because a member of a cluster may hold thousands of leases. Among them, those with a lock delay
+    /// come first, because they stay unavailable if the session is ended.
+    /// </summary>
     public IReadOnlyList<ListedRequest> ExamplesOf(SessionId session) =>
     [
-        .. _store.SomeOf(session, MaxRequestsExamined)
+        .. _store.SomeOf(session, MaxRequestsExamined).OrderBy(claim => claim.Delay == TimeSpan.Zero)
             .Select(claim => new ListedRequest(claim.Places[0].Lock.Name, _callers.Of(claim.Owner)?.Label, claim.IsHeld))
             .OrderBy(request => request.Name.StartsWith("akka.", StringComparison.Ordinal)).Take(ListedSession.MaxExamples),
     ];
@@ -46,6 +49,14 @@ internal partial class LockTable
             MinimumAge = claim.Since is null ? now - _caughtUpAt : null,
             Delay = _store.Peek(claim.Owner)?.Delay ?? TimeSpan.Zero,
         };
+
+    /// <summary>A lock delay, as people see it. A node counts it from when it learned of it: see <see cref="DelayMonitor"/>.</summary>
+    public KeptBack Describe(TimeSpan now, LockDelay delay) => new(delay.Token, delay.Client.Value ?? "", delay.Duration)
+    {
+        Remaining = now - (_delays.BeginOf(delay.Token) ?? _caughtUpAt) is { } passed
+            ? TimeSpan.FromTicks(Math.Clamp((delay.Duration - passed).Ticks, 0, delay.Duration.Ticks))
+            : null,
+    };
 
     private ContentionAnswer Answer(TimeSpan now, ContentionQuery query)
     {

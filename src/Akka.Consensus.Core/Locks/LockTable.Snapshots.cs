@@ -33,7 +33,7 @@ internal partial class LockTable
         }
 
         foreach (var delay in delays)
-            _delays.Begin(delay);
+            _delays.Begin(delay, History.NoTime);
         _delays.ClearChanges();
     }
 

@@ -226,7 +226,7 @@ internal partial class LockTable
             {
                 var client = Usage.ClientOf(claim.Owner.Session);
                 var delay = new LockDelay(place.Token, place.Lock.Name, claim.Delay, index) { Client = client };
-                _delays.Begin(Lost(_delays.Find(place.Token), delay));
+                _delays.Begin(Lost(_delays.Find(place.Token), delay), Now);
             }
         }
 

@@ -142,7 +142,11 @@ internal sealed record QueueQueryAnswer(long Id, string Name, int Permits, IRead
 /// <param name="Token">The token of the grant that was lost.</param>
 /// <param name="Client">The client that lost it.</param>
 /// <param name="Duration">How long the delay lasts after the loss.</param>
-internal sealed record KeptBack(FencingToken Token, string Client, TimeSpan Duration);
+internal sealed record KeptBack(FencingToken Token, string Client, TimeSpan Duration)
+{
+    /// <summary>How much of it is left; null if the answering node does not know.</summary>
+    public TimeSpan? Remaining { get; init; }
+}
 
 /// <summary>The answer to <see cref="EventQuery"/>.</summary>
 /// <param name="Id">The number of the query.</param>

@@ -53,11 +53,11 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
         var held = locks.View(query.Name, "").FirstOrDefault();
         var holders = limits.Page(locks.HoldersOf(query.Name).Select(c => locks.Describe(now, c)), c => c.Size, _pageBytes / 3, out _);
         var waiters = limits.Page(locks.WaitingFor(query.Name).Select(c => locks.Describe(now, c)), c => c.Size, _pageBytes / 3, out _);
-        var delays = locks.DelaysOf(query.Name).Select(d => new KeptBack(d.Token, d.Client.Value ?? "", d.Duration));
+        var delays = locks.DelaysOf(query.Name).Select(d => locks.Describe(now, d));
         return new QueueQueryAnswer(query.Id, query.Name, held.Permits, holders, waiters, locks.CountWaiting(query.Name))
         {
             Holding = held.Holders,
-            KeptBack = limits.Page(delays, d => WireSize.Of(3, d.Client), _pageBytes / 3, out _),
+            KeptBack = limits.Page(delays, d => WireSize.Of(4, d.Client), _pageBytes / 3, out _),
         };
     }
 

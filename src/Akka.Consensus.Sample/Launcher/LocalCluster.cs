@@ -39,6 +39,8 @@ internal static class LocalCluster
         {
             await console.StartAsync();
             Console.WriteLine($"Console: {layout.ConsoleUrl}");
+            Console.WriteLine("That console has no sign-in, so it is read-only. For actions, start with the environment variable "
+                + $"Staff__operator=PASSWORD, and sign in as operator at {layout.UrlOf(0)}/consensus/");
             Console.WriteLine($"Logs and data: {layout.Folder}");
             Console.WriteLine(Help);
             Array.ForEach(replicas, replica => replica.Start());

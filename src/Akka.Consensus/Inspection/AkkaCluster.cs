@@ -25,7 +25,8 @@ internal sealed record AkkaCluster(string Name, IReadOnlyList<PublishedMember> M
         {
             seen.UnionWith(view.SelectMany(KeysOf));
             clusters.Add(new AkkaCluster(ClusterLocks.SystemOf(view.First().Id),
-                [.. view.DistinctBy(member => member.Id).OrderBy(member => new Core.NodeId(member.Name), Core.Members.NodeName.Order)]));
+                [.. view.DistinctBy(member => member.Id).Select(member => Correct(member, source))
+                    .OrderBy(member => new Core.NodeId(member.Name), Core.Members.NodeName.Order)]));
         }
 
         return [.. clusters.OrderBy(cluster => cluster.Name, StringComparer.Ordinal)];
@@ -40,5 +41,12 @@ internal sealed record AkkaCluster(string Name, IReadOnlyList<PublishedMember> M
         let members = namesakes.Select(cluster => string.Join(", ", cluster.Members.Where(m => m.IsReachable).Select(m => m.Name)))
         select $"There are {namesakes.Count()} Akka clusters named '{namesakes.Key}': [{string.Join("] and [", members)}]. "
             + "They compete for the same leases. If this lasts, restart the members of one. Only if they are separate deployments, give "
-            + "each its own akka.consensus.environment.";
+            + "each its own akka.consensus.environment (the option Environment).";
+
+    /// <summary>Without a quorum no view can be updated, but the answering node still knows which other voters respond.</summary>
+    private static PublishedMember Correct(PublishedMember member, ConsensusInspector.Source source) =>
+        source.Only is { } answering && member.NodeId != answering.Value
+        && source.Status.Members.Any(voter => voter.Id == member.NodeId && !voter.Reachable)
+            ? member with { IsReachable = false }
+            : member;
 }

@@ -101,11 +101,14 @@ public sealed class ConsensusInspector
         {
             throw new ConsensusUnavailableException(
                 $"The node that responded, {source.Status.AnsweredBy}, is in no group yet. See its log for the reason, or query a member. "
-                + "A first installation needs the first voters' names in akka.consensus.bootstrap-nodes.");
+                + "A first installation needs the first voters' names in akka.consensus.bootstrap-nodes (the option BootstrapNodes).");
         }
 
         source = source with { Only = new NodeId(source.Status.AnsweredBy) };
-        return new Reading<T>(await read(source).ConfigureAwait(false), source.Now, IsConfirmed: false, source.Status.AnsweredBy);
+        return new Reading<T>(await read(source).ConfigureAwait(false), source.Now, IsConfirmed: false, source.Status.AnsweredBy)
+        {
+            MinimumAge = source.Status.LeaderlessFor,
+        };
     }
 
     private static async Task<Contention> FindContentionAsync(Source source)

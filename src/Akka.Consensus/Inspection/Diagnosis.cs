@@ -13,19 +13,24 @@ internal static class Diagnosis
     {
         var voters = status.Members.Count;
         var remedies = Remedies.ForGroup(status.HasSeats);
+
+        // A node reports itself as unreachable until it may vote.
+        var starting = status.Members.FirstOrDefault(m => m.Id == status.AnsweredBy && !m.Reachable);
+        string[] ofStart = starting is null ? [] : [$"{starting.Id} does not vote yet. If it has not just started, see its log."];
         if (!hasQuorum)
         {
-            var silent = status.Members.Where(m => !m.Reachable).Select(m => m.Id).ToList();
+            var silent = status.Members.Where(m => !m.Reachable && m != starting).Select(m => m.Id).ToList();
+            var reachable = status.Members.Where(m => m.Reachable).ToList();
 
             // That is also how an ordinary failover looks, and it needs no repair.
-            var hasMajority = VoterPolicy.KeepsQuorum(voters, status.Members.Where(m => m.Reachable));
-            var remedy = hasMajority
-                ? "A change of leader takes a few seconds. If this lasts longer, see the nodes' logs."
-                : $"{status.AnsweredBy} cannot reach {string.Join(", ", silent)}. {remedies.UnreachableMajority}";
+            var hasMajority = VoterPolicy.KeepsQuorum(voters, reachable);
+            string[] remedy = hasMajority ? ["A change of leader takes a few seconds. If this lasts longer, see the nodes' logs."]
+                : silent.Count > 0 ? [$"{status.AnsweredBy} cannot reach {string.Join(", ", silent)}. {remedies.UnreachableMajority}"]
+                : [];
             return new GroupSummary(IsHealthy: false, hasMajority
-                    ? $"No leader responds, although {voters - silent.Count} of the {voters} voters are reachable. No lock is granted."
+                    ? $"No leader responds, although {reachable.Count} of the {voters} voters are reachable. No lock is granted."
                     : $"The group has no quorum. No lock is granted until {voters / 2 + 1} of the {voters} voters are available.",
-                [.. SecondGroup.Problems(status.ForeignMembers), .. status.DatabaseProblem, remedy], status, contention)
+                [.. SecondGroup.Problems(status.ForeignMembers), .. status.DatabaseProblem, .. ofStart, .. remedy], status, contention)
             {
                 LacksQuorum = true,
             };
@@ -36,7 +41,8 @@ internal static class Diagnosis
         [
             .. SecondGroup.Problems(status.ForeignMembers),
             .. status.DatabaseProblem,
-            .. sick.Select(m => m.Reachable
+            .. ofStart,
+            .. sick.Where(m => m != starting).Select(m => m.Reachable
                 ? $"{m.Id} is not healthy. {HealthReading.Fault(m.Health)}"
                 : $"{m.Id} is unreachable. {remedies.UnreachableVoter}"),
             .. status.StateMachines.Where(m => m.Problem is not null).GroupBy(m => m.Problem!, m => m.Node)
@@ -82,7 +88,8 @@ internal static class Diagnosis
     /// <summary>A warning if no quorum has confirmed a reading; else null.</summary>
     public static string? Caveat<T>(Reading<T> reading) =>
         reading.IsConfirmed ? null : "No quorum has confirmed this. "
-            + $"It is the last state known to {reading.AnsweredBy}, and may be out of date.";
+            + $"It is the last state known to {reading.AnsweredBy}, and may be out of date."
+            + (reading.MinimumAge is { } age ? $" That node has had no leader for {Words.Of(age)}." : "");
 
     private static string DescribeZones(int voters, List<MemberStatus> healthy)
     {

@@ -26,7 +26,7 @@ internal static class LockLines
         ["STATE", "CLIENT", "SESSION", "OWNER", "MODE", "TOKEN", "FOR", "VALUE", "CALLER"],
         .. details.Holders.Select(c => Row("holds", c, details.Permits)),
         .. details.KeptBack.Select(k =>
-        new[] { "kept-back", k.Client, Words.None, Words.None, Words.None, $"{k.Token}", Words.Of(k.Delay), "", "" }),
+            new[] { "kept-back", k.Client, Words.None, Words.None, Words.None, $"{k.Token}", Words.Of(k.Delay), "", Words.EndOf(k) }),
         .. details.Waiters.Select((c, i) => Row($"waits-{i + 1}", c, details.Permits)),
     ], MaxPadding).Append($"Count: {details.Holding} holders, {details.Waiting} waiting");
 

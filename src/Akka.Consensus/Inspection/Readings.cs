@@ -8,7 +8,11 @@ namespace Akka.Consensus.Inspection;
 /// <param name="ReadAt">When, on this process's clock.</param>
 /// <param name="IsConfirmed">Whether a quorum has confirmed that it is current. If not, it is what one node knew last.</param>
 /// <param name="AnsweredBy">The id of that node, or of the leader.</param>
-public sealed record Reading<T>(T Value, DateTimeOffset ReadAt, bool IsConfirmed, string AnsweredBy);
+public sealed record Reading<T>(T Value, DateTimeOffset ReadAt, bool IsConfirmed, string AnsweredBy)
+{
+    /// <summary>If it is not confirmed, how long that node has had no leader to update its state; null if that is unknown.</summary>
+    public TimeSpan? MinimumAge { get; init; }
+}
 
 /// <summary>Who waits for whom. Candidates of elections and standbys of <c>RunWhileHeldAsync</c> do not count.</summary>
 /// <param name="Blockers">The holders at the roots of the wait chains. The one that causes the most waiting is first.</param>

@@ -58,6 +58,9 @@ internal static partial class Words
 
     public static string Of(UnheldLock unheld) => unheld.IsDelayed ? "a lock delay" : "its first waiter, which waits for another lock too";
 
+    /// <summary>When a lock delay ends; empty if that is unknown.</summary>
+    public static string EndOf(KeptBackStatus kept) => kept.Remaining is { } left ? $"ends in {Of(left)}" : "";
+
     /// <summary>How long a claim has held or waited.</summary>
     public static string AgeOf(ClaimStatus? claim, string mark = "at least ") =>
         claim is { Age: null, MinimumAge: { } least } ? mark + Of(least) : Of(claim?.Age);

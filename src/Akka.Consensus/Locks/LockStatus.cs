@@ -55,7 +55,14 @@ public sealed record LockDetails(string Name, int Permits, IReadOnlyList<ClaimSt
 /// delay.</param>
 /// <param name="Client">The client that lost the lock.</param>
 /// <param name="Delay">The length of the delay, from the loss.</param>
-public sealed record KeptBackStatus(FencingToken Token, string Client, TimeSpan Delay);
+public sealed record KeptBackStatus(FencingToken Token, string Client, TimeSpan Delay)
+{
+    /// <summary>
+    /// How much of the delay is left; null if the answering node does not know. A new leader that has restarted since the loss counts the
+    /// delay from its start.
+    /// </summary>
+    public TimeSpan? Remaining { get; init; }
+}
 
 /// <summary>A holder or a waiter of a lock.</summary>
 /// <param name="Request">The request.</param>
@@ -142,6 +149,9 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
 
     /// <summary>Whether the voters have seats in a database.</summary>
     internal bool HasSeats { get; init; }
+
+    /// <inheritdoc cref="Core.StatusAnswer.LeaderlessFor"/>
+    internal TimeSpan? LeaderlessFor { get; init; }
 
     /// <summary>Stuck transactions and problems of participants, on any member of the cluster.</summary>
     internal IReadOnlyList<string> TransactionProblems { get; init; } = [];

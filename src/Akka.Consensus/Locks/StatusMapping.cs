@@ -21,7 +21,7 @@ internal static class StatusMapping
         new(line.Name, line.Permits, [.. line.Holders.Select(Of)], [.. line.Waiters.Select(Of)], line.Waiting)
         {
             Holding = line.Holding,
-            KeptBack = [.. line.KeptBack.Select(k => new KeptBackStatus(k.Token, k.Client, k.Duration))],
+            KeptBack = [.. line.KeptBack.Select(k => new KeptBackStatus(k.Token, k.Client, k.Duration) { Remaining = k.Remaining })],
         };
 
     public static StateMachineStatus Of(MachineReport report) => new(report.Name, report.Node.Value, report.Condition)

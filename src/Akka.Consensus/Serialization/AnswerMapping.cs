@@ -32,12 +32,7 @@ internal static class AnswerMapping
                 };
                 to.QueueQueryAnswer.Holders.AddRange(answer.Holders.Select(ToProto));
                 to.QueueQueryAnswer.Waiters.AddRange(answer.Waiters.Select(ToProto));
-                to.QueueQueryAnswer.KeptBack.AddRange(answer.KeptBack.Select(k => new Proto.KeptBack
-                {
-                    Token = k.Token.Value,
-                    Client = k.Client,
-                    DurationTicks = k.Duration.Ticks,
-                }));
+                to.QueueQueryAnswer.KeptBack.AddRange(answer.KeptBack.Select(ToProto));
                 return true;
             case SessionQueryAnswer answer:
                 to.SessionQueryAnswer = new Proto.SessionQueryAnswer { Id = answer.Id, IsComplete = answer.IsComplete };
@@ -75,6 +70,8 @@ internal static class AnswerMapping
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
                 to.StatusAnswer.Health = (int)status.Health;
+                if (status.LeaderlessFor is { } leaderless)
+                    to.StatusAnswer.LeaderlessTicks = leaderless.Ticks;
                 return true;
             case StateMachineQueryAnswer answer:
                 to.StateMachineQueryAnswer = new Proto.StateMachineQueryAnswer
@@ -101,8 +98,7 @@ internal static class AnswerMapping
                 from.QueueQueryAnswer.Waiting)
         {
             Holding = from.QueueQueryAnswer.Holding,
-            KeptBack = [.. from.QueueQueryAnswer.KeptBack.Select(k => new KeptBack(new FencingToken(k.Token), k.Client,
-                TimeSpan.FromTicks(k.DurationTicks)))],
+            KeptBack = [.. from.QueueQueryAnswer.KeptBack.Select(FromProto)],
         },
         Body.SessionQueryAnswer =>
             new SessionQueryAnswer(from.SessionQueryAnswer.Id, [.. from.SessionQueryAnswer.Sessions.Select(FromProto)],
@@ -122,6 +118,7 @@ internal static class AnswerMapping
             HasSeats = from.StatusAnswer.HasSeats || from.StatusAnswer.Level == Versions.Fifth,
             Health = HealthMapping.FromProto(from.StatusAnswer.Health),
             Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
+            LeaderlessFor = from.StatusAnswer.HasLeaderlessTicks ? TimeSpan.FromTicks(from.StatusAnswer.LeaderlessTicks) : null,
             CannotSnapshot = from.StatusAnswer.CannotSnapshot,
             ForeignMembers = [.. from.StatusAnswer.ForeignMembers],
             TransactionProblems = [.. from.StatusAnswer.TransactionProblems],
@@ -211,6 +208,20 @@ internal static class AnswerMapping
             Caller = ContentionMapping.FromProto(claimant.Caller),
             MinimumAge = claimant.HasMinimumAgeTicks ? TimeSpan.FromTicks(claimant.MinimumAgeTicks) : null,
             Delay = TimeSpan.FromTicks(claimant.DelayTicks),
+        };
+
+    private static Proto.KeptBack ToProto(KeptBack kept)
+    {
+        var proto = new Proto.KeptBack { Token = kept.Token.Value, Client = kept.Client, DurationTicks = kept.Duration.Ticks };
+        if (kept.Remaining is { } remaining)
+            proto.RemainingTicks = remaining.Ticks;
+        return proto;
+    }
+
+    private static KeptBack FromProto(Proto.KeptBack kept) =>
+        new(new FencingToken(kept.Token), kept.Client, TimeSpan.FromTicks(kept.DurationTicks))
+        {
+            Remaining = kept.HasRemainingTicks ? TimeSpan.FromTicks(kept.RemainingTicks) : null,
         };
 
     private static Proto.ListedSession ToProto(ListedSession opened)

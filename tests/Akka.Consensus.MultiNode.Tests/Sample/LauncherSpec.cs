@@ -28,7 +28,8 @@ public sealed class LauncherSpec
         await launcher.WriteLineAsync($"start {host}");
         await launcher.SaidAsync("The singleton has moved to");
         await UntilAsync(() => launcher.Lines.Count(line => line == $"{host} is ready.") == 2, () => $"{launcher}");
-        Assert.Contains(host, await http.GetStringAsync($"http://127.0.0.1:{port + 3}"), StringComparison.Ordinal);
+        Assert.Matches($"(?s){host}.*read-only.*actionPolicy", await http.GetStringAsync($"http://127.0.0.1:{port + 3}"));
+        Assert.Contains($"http://127.0.0.1:{port}/consensus/", await launcher.SaidAsync("Staff__operator"), StringComparison.Ordinal);
 
         Assert.Equal(3, FolderProcesses.On(folder.FullName).Count(id => id != launcher.Id));
         await launcher.KillAsync();

@@ -15,6 +15,7 @@ namespace Akka.Consensus.MultiNode.Tests.WebConsole;
 public sealed class BrowserSpec(ITestOutputHelper output)
 {
     private const string Markup = "<img src=x onerror=alert(1)>";
+    private const string FitsWindow = "document.documentElement.scrollWidth <= innerWidth";
 
     [Fact(DisplayName = "An operator should see the root blocker without reloading, as text, and take away the lock of that holder only")]
     public async Task An_operator_should_find_and_end_the_root_blocker()
@@ -186,12 +187,19 @@ public sealed class BrowserSpec(ITestOutputHelper output)
             _ = shop.Locks.Get(name, new LockOptions { Label = name }).AcquireAsync();
         }
 
+        var word = new string('w', 90);
+        await shop.Locks.GetElection(word).CampaignAsync(word);
+        _ = shop.Locks.RunPartitionsAsync(word, partitions: 4, (_, ended) => Task.Delay(Timeout.Infinite, ended));
         var page = await shop.SignInAsync("operator");
         await page.SetViewportSizeAsync(360, 740);
-        foreach (var route in (string[])["/", "/sessions", "/cluster", "/lock?name=a b", "/locks"])
+        await page.GotoAsync(shop.UrlOf($"/locks?prefix={word}"));
+        Assert.True(await page.EvaluateAsync<bool>(FitsWindow), "the search");
+        string[] routes = ["/", "/sessions", "/cluster", "/lock?name=a b", "/partitions", "/elections", "/prefixes", "/locks"];
+        foreach (var route in routes)
         {
             await page.GotoAsync(shop.UrlOf(route));
             await page.Locator("td").First.WaitForAsync();
+            Assert.True(await page.EvaluateAsync<bool>(FitsWindow), route);
             Assert.Empty(await page.EvaluateAsync<string[]>(
                 "[...document.querySelectorAll('td')].filter(c => c.getBoundingClientRect().right > innerWidth).map(c => c.textContent)"));
         }
@@ -243,6 +251,105 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         await next.WaitAsync(Patience);
         Assert.StartsWith($"{folder}/done?", page.Url, StringComparison.Ordinal);
         Assert.All(shop.Faults, request => Assert.StartsWith(folder, request, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task The_focus_should_stay_on_its_row_while_others_come_and_go()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var page = await shop.SignInAsync("operator");
+        (string Route, Func<string, Task<IAsyncDisposable>> Add)[] tables =
+        [
+            ("/locks", async name => await shop.Locks.Get(name).AcquireAsync()),
+            ("/elections", async name => await shop.Locks.GetElection(name).CampaignAsync("value")),
+        ];
+
+        foreach (var (route, add) in tables)
+        {
+            var (second, third) = (await add("second"), await add("third"));
+            await page.GotoAsync(shop.UrlOf(route));
+            await LinkTo("second").FocusAsync();
+
+            await using (await add("first"))
+            {
+                await LinkTo("first").WaitForAsync();
+                Assert.Equal("second", await page.EvaluateAsync<string>("document.activeElement.textContent"));
+            }
+
+            // The next Tab then continues in the table, and Enter cannot reach another row's action.
+            await second.DisposeAsync();
+            await LinkTo("second").WaitForAsync(new() { State = WaitForSelectorState.Detached });
+            Assert.Equal("region", await page.EvaluateAsync<string>("document.activeElement.role"));
+            await third.DisposeAsync();
+        }
+
+        ILocator LinkTo(string name) => page.GetByRole(AriaRole.Link, new() { Name = name, Exact = true });
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task Without_a_quorum_each_page_should_give_the_age_of_its_state()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var page = await shop.SignInAsync("operator");
+        await page.GotoAsync(shop.UrlOf("/cluster"));
+        await page.GetByText("up", new() { Exact = true }).Nth(2).WaitForAsync();
+
+        await Task.WhenAll(shop.Replicas[1].KillAsync(), shop.Replicas[2].KillAsync());
+
+        await page.GetByText("No quorum has confirmed this").WaitForAsync();
+        await page.GetByLabel("Members of").GetByText("unreachable").Nth(1).WaitForAsync();
+        Assert.Equal(0, await page.Locator(".badge.good").CountAsync());
+        foreach (var route in (string[])["/cluster", "/", "/locks", "/sessions", "/partitions", "/elections", "/graph"])
+        {
+            await page.GotoAsync(shop.UrlOf(route));
+            await page.Locator("#age").Filter(new() { HasTextRegex = new(@"^unconfirmed, at least \d\S+ old$") }).WaitForAsync();
+        }
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task The_regular_end_of_a_stream_should_raise_no_alarm()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var page = await shop.SignInAsync("operator");
+
+        // The server ends a stream once a minute. Here each one ends immediately.
+        await page.RouteAsync("**", route => route.Request.ResourceType == "eventsource"
+            ? route.FulfillAsync(new() { ContentType = "text/event-stream", Body = "retry: 100\n\n" })
+            : route.ContinueAsync());
+        await page.GotoAsync(shop.UrlOf("/"));
+        await page.GetByLabel("Members").Locator("b").First.SelectTextAsync();
+
+        await page.GetByText("This view is out of date").WaitForAsync();
+        Assert.DoesNotContain("does not respond", await page.Locator("#stale").TextContentAsync(), StringComparison.Ordinal);
+        await page.UnrouteAllAsync();
+        await shop.Replicas[0].KillAsync();
+        await page.GetByText("The console's server does not respond").WaitForAsync();
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task The_result_of_downing_the_own_replica_should_need_no_further_request()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var page = await shop.SignInAsync("operator");
+        await page.GotoAsync(shop.UrlOf("/cluster"));
+        await page.GetByText("up", new() { Exact = true }).Nth(2).WaitForAsync();
+        await page.GetByLabel("Members of").Locator("tr", new() { HasText = "shop-0" }).GetByText("Down").ClickAsync();
+        await page.GetByLabel("Operator secret").WaitForAsync();
+
+        // The replica may or may not live long enough to serve them.
+        await page.RouteAsync("**/console.*", route => route.AbortAsync());
+        await ConfirmAsync(page, ShopInBrowser.Secret, "UTC:");
+
+        Assert.Equal("solid", await page.Locator(".notice.good").EvaluateAsync<string>("p => getComputedStyle(p).borderLeftStyle"));
+        Assert.Empty(shop.Faults);
     }
 
     private static async Task ConfirmAsync(IPage page, string secret, string outcome)

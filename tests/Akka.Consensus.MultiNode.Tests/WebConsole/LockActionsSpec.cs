@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Inspection;
 using Xunit;
@@ -75,6 +76,62 @@ public sealed class LockActionsSpec : OneVoterConsole
 
         await UntilAsync(() => held.Lost.IsCancellationRequested);
         await Site.UntilShownAsync("", "force-released by somebody in the console");
+    }
+
+    [Fact]
+    public async Task A_lock_delay_should_show_the_time_that_is_left()
+    {
+        var held = await Locks.Get("orders", new LockOptions { Delay = TimeSpan.FromHours(1) }).AcquireAsync(Patience);
+
+        await Locks.ForceReleaseAsync("orders", held.Token, "an operator");
+
+        await UntilAsync(async () => Regex.IsMatch((await Site.GetAsync("lock?name=orders")).Text, @"(?s)1h0m .*ends in 5\dm\d+s"));
+        Assert.Matches(@"5\dm\d+s early", (await Site.GetAsync($"end-delay?name=orders&token={held.Token}")).Text);
+        var lines = await new ConsensusCommands(Locks).RunAsync("locks", ["orders"]);
+        Assert.Matches(@"kept-back .* ends in 5\dm\d+s", lines[1]);
+    }
+
+    [Fact]
+    public async Task Ending_a_session_should_name_its_lock_delays_before_and_afterwards()
+    {
+        const string Delay = "A lock delay keeps 'orders' from others for 1h0m";
+        foreach (var name in Enumerable.Range(0, 8))
+            await Locks.Get($"before/{name}").AcquireAsync(Patience);
+        await Locks.Get("orders", new LockOptions { Delay = TimeSpan.FromHours(1) }).AcquireAsync(Patience);
+        foreach (var name in Enumerable.Range(0, 8))
+            await Locks.Get($"after/{name}").AcquireAsync(Patience);
+        var holder = Assert.Single(await Locks.ListAsync("orders"));
+        var end = $"end-session?session={holder.Session}&client={Uri.EscapeDataString(holder.Holder)}";
+
+        Shown[] pages = [await Site.GetAsync(end), await Site.ConfirmAsync(end)];
+
+        Assert.All(pages, page => Assert.Contains(Delay, page.Text, StringComparison.Ordinal));
+        Assert.All(pages, page => Assert.Contains("""class="button" href="sessions">""", page.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_form_the_result_and_the_refusal_of_an_action_should_lead_back_to_its_lock()
+    {
+        var held = await Locks.Get("a&b").AcquireAsync(Patience);
+        var release = $"take-away?name=a%26b&token={held.Token}";
+
+        Shown[] pages = [await Site.GetAsync(release), await Site.ConfirmAsync(release), await Site.GetAsync(release)];
+
+        Assert.All(pages, page => Assert.Contains("""class="button" href="lock?name=a%26b">""", page.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_form_should_outlast_the_use_of_another_console_on_the_same_host()
+    {
+        var browser = new CookieContainer();
+        await using var one = await ConsoleSite.StartAsync(Node.System, browser);
+        await using var other = await ConsoleSite.StartAsync(Node.System, browser);
+        var release = $"take-away?name=orders&token={(await Locks.Get("orders").AcquireAsync(Patience)).Token}";
+        var send = await one.OpenFormAsync(release);
+
+        await other.OpenFormAsync(release);
+
+        Assert.Contains("was force-released", (await send()).Text, StringComparison.Ordinal);
     }
 
     /// <summary>Queues a request, and returns its task.</summary>

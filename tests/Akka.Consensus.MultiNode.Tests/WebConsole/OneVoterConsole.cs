@@ -10,12 +10,14 @@ public abstract class OneVoterConsole : IAsyncLifetime
 
     private protected ConsoleSite Site { get; private set; } = null!;
 
-    protected IReplicatedLocks Locks => _cluster[_cluster.Roles[0]].Locks;
+    protected TestNode Node => _cluster[_cluster.Roles[0]];
+
+    protected IReplicatedLocks Locks => Node.Locks;
 
     public async Task InitializeAsync()
     {
         _cluster = await ConsensusTestCluster.StartAsync(new TestClusterOptions { Voters = 1 });
-        Site = await ConsoleSite.StartAsync(_cluster[_cluster.Roles[0]]);
+        Site = await ConsoleSite.StartAsync(Node);
     }
 
     public async Task DisposeAsync()

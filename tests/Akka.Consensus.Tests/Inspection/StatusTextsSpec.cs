@@ -48,6 +48,20 @@ public sealed class StatusTextsSpec : ClusteredHosts
         Assert.Equal(advisesRecovery, summary.Problems.Single().Contains("recover", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(false, 0, "0 cannot reach 1, 2. ")]
+    [InlineData(false, 2, "A change of leader")]
+    [InlineData(true, 2, null)]
+    public void A_node_that_is_starting_should_not_call_itself_unreachable(bool hasQuorum, int reachable, string? remedy)
+    {
+        var status = new GroupStatus("default", null, null, "0",
+            [.. Enumerable.Range(0, 3).Select(i => new MemberStatus($"{i}", null, i > 0 && i <= reachable, true, "follower"))]);
+
+        var problems = Diagnosis.Of(status, hasQuorum, contention: null).Problems;
+
+        Assert.Matches($"^0 does not vote yet[^\n]*{(remedy is null ? "$" : $"\n{remedy}")}", string.Join('\n', problems));
+    }
+
     [Fact]
     public async Task A_member_that_is_up_again_should_not_be_reported_as_downed()
     {
