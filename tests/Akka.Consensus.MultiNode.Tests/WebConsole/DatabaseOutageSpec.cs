@@ -68,7 +68,7 @@ public sealed class DatabaseOutageSpec(PostgresServer server, ITestOutputHelper 
                 string? lack = null;
                 await UntilAsync(async () => (lack = await FindLackAsync(site, excusesSilence: false)) is null, () => lack!);
                 do
-                    Assert.Null(await FindLackAsync(site, excusesSilence: true));
+                    Assert.True((lack = await FindLackAsync(site, excusesSilence: true)) is null, lack);
                 while (outage.Elapsed < Outage * (replica + 1) / Replicas);
             }
 
