@@ -181,11 +181,6 @@ internal sealed class MemberUsage
 
     public static bool IsOfLibrary(Type type) => type.Namespace?.Split('.')[0] is "System" or "Newtonsoft" or "Google";
 
-    /// <summary>The value that a member has if the data lacks it.</summary>
-    public static object? DefaultOf(Type owner, string name, Type declared) =>
-        Array.Find(Members.GetOrAdd((owner, ObjectComparison.Scope.JsonValue), static key => MembersOf(key.Type, key.Scope)),
-            member => member.Name == name) is { } found ? found.Default : ZeroOf(declared);
-
     /// <summary>Whether it is null or empty.</summary>
     public static bool IsEmpty(object? value) => Member.IsEmpty(value);
 

@@ -76,7 +76,7 @@ internal ref struct JsonScan
 
     private static Blanks BlankOf(Utf8JsonReader reader) => reader.TokenType switch
     {
-        JsonTokenType.Null => Blanks.Empty,
+        JsonTokenType.Null => Blanks.Null,
         JsonTokenType.False => Blanks.Zero,
         JsonTokenType.Number when !reader.ValueSpan.ContainsAnyExcept("-0."u8) => Blanks.Zero,
         JsonTokenType.String when reader.ValueSpan.IsEmpty => Blanks.Empty,
@@ -275,7 +275,7 @@ internal ref struct JsonScan
     }
 
     private readonly bool HasValue(Utf8JsonReader reader) =>
-        _json[(int)reader.TokenStartIndex - 1] == UsedBlanks.Mark || BlankOf(reader) == Blanks.None;
+        _json[..(int)reader.TokenStartIndex].EndsWith(UsedBlanks.Mark) || BlankOf(reader) == Blanks.None;
 
     private readonly bool IsRetired(JsonLayout layout, string parent, string name)
     {

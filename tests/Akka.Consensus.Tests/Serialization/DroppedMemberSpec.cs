@@ -63,6 +63,20 @@ public sealed class DroppedMemberSpec
     }
 
     [Fact]
+    public void A_blank_value_should_count_whatever_decides_its_default()
+    {
+        Assert.Equal("Spot.Copy", DroppedOf(new Derived(Row: 5) { Copy = 0 }));
+        Assert.Equal("Spot.IsOpen", DroppedOf(new Validated(Row: [1]) { IsOpen = false }));
+        Assert.Equal("Spot.Note", DroppedOf(new Optional(Note: "", Items: null, Name: "")));
+        Assert.Equal("Spot.Items", DroppedOf(new Optional(Note: null, Items: [], Name: "")));
+        Assert.Null(DroppedOf(new Optional(Note: null, Items: null, Name: "")));
+        Assert.Null(DroppedOf(new Optional(Note: null, Items: null, Name: ""), new(new() { WriteIndented = true })));
+
+        static string? DroppedOf<T>(T later, CheckedJson? writer = null) =>
+            Json.FindDropped<Spot>((writer ?? Json).Write(later, out _)) is { } dropped ? $"{dropped.Owner.Name}.{dropped.Name}" : null;
+    }
+
+    [Fact]
     public void What_the_serializer_adds_should_be_no_loss()
     {
         var references = new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.Preserve };
@@ -140,6 +154,23 @@ public sealed class DroppedMemberSpec
     private sealed record LaterSpot(int Row, int? Limit = null, int? Floor = 0, bool IsTaken = false, string? Note = "")
     {
         public bool IsOpen { get; init; } = true;
+    }
+
+    private sealed record Derived(int Row)
+    {
+        public int Copy { get; init; } = Row;
+    }
+
+    private sealed record Validated(int[] Row)
+    {
+        public int[] Row { get; } = Row ?? throw new ArgumentNullException(nameof(Row));
+
+        public bool IsOpen { get; init; } = true;
+    }
+
+    private sealed record Optional(string? Note, List<int>? Items, string Name)
+    {
+        public long Discount { get; init; }
     }
 
     [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind", IgnoreUnrecognizedTypeDiscriminators = true)]
