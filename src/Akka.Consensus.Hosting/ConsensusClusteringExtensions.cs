@@ -69,5 +69,6 @@ public static class ConsensusClusteringExtensions
         LeaseCheck.Of(system).Require();
         LeaseCheck.Of(system).Report();
         HostStop.WhenNodeEnds(system);
+        PersistenceWarmUp.Begin(system);
     }
 }

@@ -127,6 +127,21 @@ public sealed class StatementActorsSpec(PostgresServer server, ITestOutputHelper
     }
 
     [Fact]
+    public async Task A_replica_with_a_region_should_start_the_plugins_before_its_first_entity()
+    {
+        var app = _replicas.Build(AddBank);
+
+        await app.StartAsync();
+
+        var system = app.Services.GetRequiredService<ActorSystem>();
+        foreach (var kind in new[] { "journal", "snapshot-store" })
+        {
+            var plugin = system.ActorSelection($"/system/{system.Settings.Config.GetString($"akka.persistence.{kind}.plugin")}");
+            await UntilAsync(async () => (await plugin.Ask<ActorIdentity>(new Identify(kind), Patience)).Subject is not null);
+        }
+    }
+
+    [Fact]
     public async Task Actors_without_the_statement_should_be_refused()
     {
         var app = _replicas.Build((services, _) => Samples.AddBank(services));
