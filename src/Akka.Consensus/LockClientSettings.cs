@@ -33,11 +33,17 @@ internal sealed record LockClientSettings
     /// <summary>How the client's exceptions name a setting.</summary>
     public SettingNames Names { get; init; } = SettingNames.OfHocon;
 
+    /// <summary>What keeps the node of this process from serving, such as an outage of its database; null for nothing.</summary>
+    public Func<string?>? FindObstacle { private get; init; }
+
     /// <summary>The clock, timers, threads and randomness.</summary>
     public ClientRuntime Runtime { get; init; } = ClientRuntime.Real;
 
     /// <summary>The settings of the core.</summary>
     public ClientSettings Core { get; init; } = new() { OperatorSecret = OperatorSecretOf(configured: "") };
+
+    /// <summary>The exception for a call without a response. It adds the likely cause, if this process knows one.</summary>
+    public ConsensusUnavailableException NoResponse(string message) => new($"{message} {FindObstacle?.Invoke()}".TrimEnd());
 
     /// <inheritdoc cref="OperatorTextOf"/>
     public static ClientSecret OperatorSecretOf(string? configured) =>

@@ -31,6 +31,9 @@ internal interface IJournalStore : IDisposable
     /// <summary>What the store waits for; null for nothing. Thread-safe.</summary>
     string? Problem => null;
 
+    /// <summary>The <see cref="Problem"/>, if it keeps the node from serving. Thread-safe.</summary>
+    string? Obstacle => Problem;
+
     /// <summary>Confirms that no other process uses the database.</summary>
     JournalHold Hold { get; }
 

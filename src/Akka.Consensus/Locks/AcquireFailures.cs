@@ -15,8 +15,7 @@ internal static class AcquireFailures
         CancellationToken cancellationToken) =>
         failure.Reason switch
         {
-            AcquireFailure.Unavailable => new ConsensusUnavailableException(
-                $"'{name}' was not acquired. The cluster did not respond, or has no quorum."),
+            AcquireFailure.Unavailable => client.NoResponse($"'{name}' was not acquired. The cluster did not respond, or has no quorum."),
             AcquireFailure.Overloaded => new ConsensusUnavailableException(
                 $"'{name}' was not acquired, because the cluster is overloaded. Use a longer timeout, or fewer concurrent clients."),
             AcquireFailure.QueueTooLong => new TimeoutException(

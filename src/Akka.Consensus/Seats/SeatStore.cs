@@ -31,9 +31,11 @@ internal sealed class SeatStore : IJournalStore
     public HighWaterMark Mark { get; } = HighWaterMark.InMemory();
 
     /// <summary>Includes a loss of rows only if it was not repaired.</summary>
-    public string? Problem => _table.Problem ?? Keeper.Problem
+    public string? Problem => Obstacle
         ?? (Keeper.Read(holder => holder.View.Table.Loss) is { RolledBackIn: > 0 } ? Keeper.RecordedLoss : null)
         ?? Keeper.Database.LossRisk;
+
+    public string? Obstacle => _table.Problem ?? Keeper.Problem;
 
     /// <summary>Is disposed with this store; null for a borrowed seat, which its node releases.</summary>
     public OwnSeat? Claimed { private get; init; }

@@ -50,9 +50,7 @@ public sealed class DatabaseOutageSpec(PostgresServer server, ITestOutputHelper 
     [InlineData(true)]
     public async Task The_cause_should_be_named_throughout_an_outage_and_no_longer(bool hasSeats)
     {
-        _hosts = [.. Enumerable.Range(0, Replicas).Select(replica => Build(replica, hasSeats))];
-        await Task.WhenAll(_hosts.Select(host => host.StartAsync()));
-        await UntilHealthyAsync();
+        await StartAsync(hasSeats, takeoverWait: TimeSpan.FromMinutes(10));
         await using var site = await ConsoleSite.StartAsync(SystemOf(0));
         Assert.IsType<Committed>(await OrderAsync(0, "opening", "ada"));
 
@@ -87,7 +85,36 @@ public sealed class DatabaseOutageSpec(PostgresServer server, ITestOutputHelper 
         await UntilAsync(async () => await CliAsync("status") is { ExitCode: 0 } status && !NamesCause(status.Output));
     }
 
+    [Fact]
+    public async Task The_cause_should_still_be_named_when_the_seats_no_longer_respond()
+    {
+        await StartAsync(hasSeats: true, takeoverWait: TimeSpan.FromSeconds(20));
+        await using var site = await ConsoleSite.StartAsync(SystemOf(0));
+
+        server.Stop();
+        try
+        {
+            foreach (var page in new[] { "transactions", "" })
+                await site.UntilShownAsync(page, "No node responded", "Failed to connect");
+            var acquire = ReplicatedLocks.Get(SystemOf(0)).Get("order").AcquireAsync(TimeSpan.FromSeconds(1));
+            Assert.True(NamesCause((await Assert.ThrowsAsync<ConsensusUnavailableException>(() => acquire)).Message));
+        }
+        finally
+        {
+            server.Start();
+        }
+
+        await site.UntilShownAsync("", "notice good");
+    }
+
     private static bool NamesCause(string text) => Regex.IsMatch(text, "its journal|database");
+
+    private async Task StartAsync(bool hasSeats, TimeSpan takeoverWait)
+    {
+        _hosts = [.. Enumerable.Range(0, Replicas).Select(replica => Build(replica, hasSeats, takeoverWait))];
+        await Task.WhenAll(_hosts.Select(host => host.StartAsync()));
+        await UntilHealthyAsync();
+    }
 
     /// <summary>The first place that does not name the cause, with what it shows; null if all do.</summary>
     /// <param name="site">The console.</param>
@@ -141,9 +168,9 @@ public sealed class DatabaseOutageSpec(PostgresServer server, ITestOutputHelper 
 
     private ActorSystem SystemOf(int replica) => _hosts[replica].Services.GetRequiredService<ActorSystem>();
 
-    private IHost Build(int replica, bool hasSeats)
+    private IHost Build(int replica, bool hasSeats, TimeSpan takeoverWait)
     {
-        var options = hasSeats ? new ConsensusOptions { InDatabase = true } : new ConsensusOptions
+        var options = hasSeats ? new ConsensusOptions { InDatabase = true, TakeoverWait = takeoverWait } : new ConsensusOptions
         {
             Name = $"shop-{replica}",
             BootstrapNodes = [.. Enumerable.Range(0, Replicas).Select(each => $"shop-{each}")],

@@ -52,7 +52,8 @@ internal sealed class SessionClient
     /// <summary>Starts a client that runs in a system actor with this name.</summary>
     public static SessionClient Start(ExtendedActorSystem system, IClientTransport transport, string name)
     {
-        var settings = Consensus.Get(system).Settings.ForLocks;
+        var consensus = Consensus.Get(system);
+        var settings = consensus.Settings.ForLocks with { FindObstacle = () => consensus.Setup.Store?.Obstacle };
         return new SessionClient(settings, system.ConsensusLog(), system.WhenTerminated, shell =>
         {
             var props = Props.Create(() => new LockClientActor(shell, transport, settings.TickInterval));
@@ -118,7 +119,7 @@ internal sealed class SessionClient
         _post(new ForceReleaseCall(id, request(), limit, result));
         using var registration = CancelWith(id, result, cancellationToken);
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false)
-            ?? throw new ConsensusUnavailableException(unknown(Within(limit)));
+            ?? throw Settings.NoResponse(unknown(Within(limit)));
     }
 
     /// <summary>Sends a query to the group's state machine, at a level of consistency.</summary>
@@ -139,7 +140,7 @@ internal sealed class SessionClient
         var limit = Limit(timeout);
         var answer = await Ask((id, result) => new QueryCall(query(id), limit, result, only), limit, cancellationToken)
             .ConfigureAwait(false);
-        return answer as TAnswer ?? throw new ConsensusUnavailableException(
+        return answer as TAnswer ?? throw Settings.NoResponse(
             $"No node responded {Within(limit)}{(limit < Settings.RequestTimeout ? "" : ", or there is no quorum")}.");
     }
 
@@ -156,7 +157,7 @@ internal sealed class SessionClient
     {
         var limit = Limit(timeout);
         var answer = await Ask((id, result) => new StatusCall(id, limit, result, only), limit, cancellationToken).ConfigureAwait(false);
-        return answer as StatusAnswer ?? throw new ConsensusUnavailableException($"No node responded {Within(limit)}.");
+        return answer as StatusAnswer ?? throw Settings.NoResponse($"No node responded {Within(limit)}.");
     }
 
     /// <inheritdoc cref="LockClient.HasUnfinished"/>
