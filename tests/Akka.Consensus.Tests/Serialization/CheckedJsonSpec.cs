@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Reflection;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Akka.Consensus.Locks;
@@ -295,11 +296,15 @@ public sealed partial class CheckedJsonSpec
                     var bytes = Messages.Write(message, out var loss);
                     if ((loss ?? ReadBack.FindLoss(message, Again(message), Again)) is { } found)
                         throw new ArgumentException(found);
-                    Assert.Equal(bytes, Messages.WriteUnchecked(message));
+                    Assert.Equal(Unmarked(bytes), Messages.WriteUnchecked(message));
                     if (isPlain)
-                        Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(message), bytes);
+                        Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(message), Unmarked(bytes));
                     break;
             }
+
+            // A quote inside a text is escaped, so this finds only the marks of used blank values.
+            static byte[] Unmarked(ReadOnlySpan<byte> json) =>
+                Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(json).Replace("\":  ", "\":", StringComparison.Ordinal));
 
             static object? Again(object read) => Messages.Read<Positional<T>>(Messages.WriteUnchecked(read), out _);
 
@@ -308,7 +313,7 @@ public sealed partial class CheckedJsonSpec
             {
                 Assert.Null(StateMachineJson.FindDropped<T>(written));
                 if (isPlain)
-                    Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(value, WithFields), written.ToArray());
+                    Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(value, WithFields), Unmarked(written.Span));
             }
         }
     }
