@@ -86,6 +86,7 @@ internal sealed partial class ReplicaSetup(AkkaConfigurationBuilder akka, IServi
         var log = provider.GetRequiredService<ILoggerFactory>().CreateLogger($"{CategoryLogger.Own}.Seat");
         _host.Seat.Log = new SeatLog(line => Warn(log, Security.Printable.Text(new SettingNames(section.Path).In(line))));
         _host.AddDefaults(DevelopmentDefaults.For(_environment, _host.Seat.IsBuild));
+        _host.AddDefaults(new Hocon("akka.consensus").Add("seats.application", _environment.ApplicationName).ToConfig());
         AddTables(database);
         _host.Sections.Add(section.Path);
         if (_options.ClientOnly == true && _tables is not null)

@@ -41,7 +41,7 @@ internal sealed record Seat(int Index, NodeId Id, long Generation, long CreatedI
     /// <summary>The holder's <see cref="SeatSettings.TakeoverWait"/>. It applies whatever the settings of other processes are.</summary>
     public TimeSpan Wait { get; init; }
 
-    /// <summary>The holder's Akka address; empty until it has one.</summary>
+    /// <summary>The holder's Akka address, possibly with its application's name as the path; empty until it has one.</summary>
     public string Address { get; init; } = "";
 
     public bool IsStopping { get; init; }

@@ -20,11 +20,12 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
     private readonly Episode _failure = new();
     private readonly Episode _cutOff = new();
     private readonly PeerReach _reach = new(system.Provider.DefaultAddress);
+    private readonly SeatContact _own = new(system.Provider.DefaultAddress, consensus.Settings.Seats.Application);
     private NodeAddress[] _found = [];
     private string? _loss;
     private TimeSpan? _progressAt;
 
-    private NodeStatus Status => new(system.Provider.DefaultAddress.ToString(), Peers.Identity.Membership)
+    private NodeStatus Status => new($"{_own}", Peers.Identity.Membership)
     {
         Leads = consensus.View.Leads,
         LacksQuorum = Peers.Identity.Membership.IsKnown ? consensus.View.LacksQuorum : Peers.StandByFor is not [_, ..],
@@ -90,14 +91,26 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         _loss = loss;
     }
 
-    /// <summary>Two applications would share their voters, but could never form one Akka cluster. The later one stops.</summary>
-    private void YieldTo(Seat other, string name)
+    /// <summary>Stops this process if it must yield to the holder of another seat.</summary>
+    /// <returns>Whether the two are replicas of each other.</returns>
+    private bool Admit(Seat seat, SeatContact other)
     {
-        if (keeper.Opened.IsCompleted && keeper.Opened.Result.TakenIn < other.TakenIn)
-            return;
-        keeper.Lose(new JournalException($"The ActorSystem '{Security.Printable.Text(name)}' uses the group "
-            + $"'{consensus.Settings.Group}' in this database. Give each application its own akka.consensus.group. To rename an "
-            + "ActorSystem, stop all its replicas first."));
+        if (_own.IsLocalBeside(other))
+        {
+            keeper.Lose(new JournalException($"This process listens only on {_own.Address.Host}, but a deployment at "
+                + $"{Security.Printable.Text(other.Address.Host!)} uses the group '{consensus.Settings.Group}' in this database. Use "
+                + "another database for development. To use the deployment's locks, set akka.consensus.client-only to true."));
+            return false;
+        }
+
+        if (other.IsLocalBeside(_own))
+            return false;
+        if (_own.FindClash(other, consensus.Settings.Group) is not { } clash)
+            return true;
+        var wasFirst = keeper.Opened.IsCompleted && keeper.Opened.Result.TakenIn < seat.TakenIn;
+        if (!wasFirst)
+            keeper.Lose(new JournalException(clash));
+        return false;
     }
 
     private void Meet(List<Seat> seats)
@@ -107,14 +120,8 @@ internal sealed class SeatNode(ExtendedActorSystem system, Consensus consensus, 
         // While this process waits, its own id still runs elsewhere.
         foreach (var seat in seats.Where(seat => seat.Id != consensus.Settings.NodeId))
         {
-            if (!NodeAddress.TryParse(seat.Address, out var address) || !address.HasGlobalScope)
+            if (SeatContact.Parse(seat.Address) is not { Address: var address } contact || !Admit(seat, contact))
                 continue;
-            if (address.System != system.Name)
-            {
-                YieldTo(seat, address.System);
-                continue;
-            }
-
             found.Add((seat, address));
             Peers.Routes.Gates.Contacts!.Add(address);
             Peers.AddJoined(seat.Id);

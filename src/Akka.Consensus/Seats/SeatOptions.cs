@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Consensus.Core.Seats;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using static Akka.Consensus.SettingRanges;
 
@@ -12,7 +13,16 @@ namespace Akka.Consensus.Seats;
 /// <param name="ClearedLoss">See <see cref="NodeStatus.ClearedLoss"/>.</param>
 internal sealed record SeatOptions(SeatSettings Times, TimeSpan DeleteDelay, string RestoreFrom, long ClearedLoss)
 {
+    // Each row of the table of seats repeats it.
+    private const int MaxApplicationLength = 64;
+
+    /// <summary>The name of the application, which all holders of the group's seats must share; empty for no check.</summary>
+    public string Application { get; private init; } = "";
+
     public static SeatOptions Read(Config config, double clockDrift) => new(new(Positive(config, "seats.takeover-wait"), clockDrift),
         Positive(config, "seats.delete-delay"), DataDirectoryPath.Expand(config.GetString("seats.restore-from", "") ?? ""),
-        AtLeast(0, config, "seats.cleared-loss"));
+        AtLeast(0, config, "seats.cleared-loss"))
+    {
+        Application = PlainText.Shorten(config.GetString("seats.application", "") ?? "", MaxApplicationLength),
+    };
 }

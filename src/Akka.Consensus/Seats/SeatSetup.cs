@@ -120,7 +120,8 @@ internal sealed class SeatSetup(Config config) : NodeSetup(config)
         var ofSession = base.PatienceWith(node, address);
         if (node is null || Keeper is not { } keeper)
             return ofSession;
-        var held = keeper.Read(holder => holder.View.Table.Seats.FirstOrDefault(seat => seat.Id == node && seat.Address == $"{address}"));
+        var held = keeper.Read(holder => holder.View.Table.Seats
+            .FirstOrDefault(seat => seat.Id == node && SeatContact.Parse(seat.Address)?.Address == address));
         return held is null ? TimeSpan.Zero : new[] { ofSession, held.Wait }.Max();
     }
 

@@ -13,6 +13,7 @@ namespace Akka.Consensus.Seats;
 internal static class SharedSqliteFile
 {
     private const string UriScheme = "file:";
+    private const string Rule = "With SQLite, all replicas must open one file, or each would grant every lock.";
 
     /// <summary>Checks both plugins of a node with a seat. Other databases pass.</summary>
     /// <param name="config">The ActorSystem's configuration.</param>
@@ -36,13 +37,24 @@ internal static class SharedSqliteFile
         }
     }
 
+    /// <param name="connectionString">That of SQLite.</param>
+    /// <param name="environment">The host's environment.</param>
+    /// <param name="processId">Null for this process. Process 1 has a container to itself, so no other replica has its folder.</param>
     /// <inheritdoc cref="Require" path="/exception"/>
-    public static void RequireAbsolutePath(string? connectionString, string environment)
+    public static void RequireAbsolutePath(string? connectionString, string environment, int? processId = null)
     {
-        if (!DevelopmentEnvironments.Include(environment) && FileOf(connectionString) is { } file && !IsAbsolute(file))
+        if (FileOf(connectionString) is not { } file || IsAbsolute(file))
+            return;
+        if (!DevelopmentEnvironments.Include(environment))
         {
             throw Refusal(environment, "The Data Source is a relative path, which is another file in each container or working directory. "
                 + "If all replicas run on one host, give it an absolute path that they all share.");
+        }
+
+        if ((processId ?? Environment.ProcessId) == 1)
+        {
+            throw new ConsensusConfigurationException($"{Rule} This replica has a container of its own, and the Data Source is a relative "
+                + "path. Use a database server, or an absolute path in a volume that all containers share.");
         }
     }
 
@@ -78,6 +90,6 @@ internal static class SharedSqliteFile
         : Path.IsPathFullyQualified(file);
 
     private static ConsensusConfigurationException Refusal(string environment, string cause) => new(
-        $"With SQLite, all replicas must open one file, or each would grant every lock. {cause} Otherwise use a database server, such as "
-        + $"PostgreSQL. This applies in the environment {Security.Printable.Text(environment)}. {DevelopmentEnvironments.Remedy}");
+        $"{Rule} {cause} Otherwise use a database server, such as PostgreSQL. "
+        + $"This applies in the environment {Security.Printable.Text(environment)}. {DevelopmentEnvironments.Remedy}");
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -59,6 +60,41 @@ public sealed class ConnectionStringOnlySpec(ITestOutputHelper output) : IAsyncL
         Assert.Contains("Check the connection string", ended.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("sesame", ended.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("is missing", ended.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ClientOnly", "true")]
+    [InlineData("Group", "billing")]
+    [InlineData("Seats:Application", "Shop")]
+    public async Task A_second_service_should_stop_unless_it_follows_a_remedy(string key, string value)
+    {
+        _replicas.Application = "Shop";
+        var shop = await StartAsync();
+        await using var held = await LocksOf(shop).Get("orders/42").AcquireAsync(Patience);
+        _replicas.Application = "Billing";
+
+        var refused = await StartAsync();
+
+        var (_, refusal) = await _replicas.LineAsync("'Shop' already runs the group");
+        Assert.Contains($"{Replicas.Section}:{key}", refusal, StringComparison.Ordinal);
+        await UntilAsync(() => refused.Lifetime.ApplicationStopping.IsCancellationRequested);
+        await refused.StopAsync();
+        var next = await LocksOf(await StartAsync($"{Replicas.Section}:{key}={value}")).Get("other").AcquireAsync(Patience);
+        Assert.Equal((LockState.Held, LockState.Held), (held.State, next.State));
+    }
+
+    [Fact]
+    public async Task A_process_on_loopback_should_give_way_to_a_deployment_even_if_it_was_first()
+    {
+        var local = await StartAsync();
+        await (await LocksOf(local).Get("orders/42").AcquireAsync(Patience)).DisposeAsync();
+
+        var deployed = await StartAsync(WithKeys);
+
+        await _replicas.LineAsync("Use another database for development");
+        await UntilAsync(() => local.Lifetime.ApplicationStopping.IsCancellationRequested);
+        await local.StopAsync();
+        await using var held = await LocksOf(deployed).Get("orders/42").AcquireAsync(Patience);
     }
 
     [Fact]

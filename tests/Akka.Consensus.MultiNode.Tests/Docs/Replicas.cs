@@ -19,6 +19,9 @@ internal sealed class Replicas(ITestOutputHelper output)
 
     public string Environment { get; set; } = "Testing";
 
+    /// <summary>Null for the name of the tests' own program.</summary>
+    public string? Application { get; set; }
+
     public string Sqlite => $"Data Source={Path.Combine(Folder.FullName, "shop.db")}";
 
     public ConcurrentQueue<(string Category, string Text)> Log { get; } = [];
@@ -28,7 +31,7 @@ internal sealed class Replicas(ITestOutputHelper output)
     public WebApplication Build(Action<IServiceCollection, IConfigurationSection> add, params string[] settings)
     {
         var builder = WebApplication.CreateSlimBuilder(
-            new WebApplicationOptions { EnvironmentName = Environment, ContentRootPath = Folder.FullName });
+            new WebApplicationOptions { ApplicationName = Application, EnvironmentName = Environment, ContentRootPath = Folder.FullName });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders().Services.AddSingleton<ILoggerProvider>(_ => new Logger(category: "", Log));
         builder.Configuration.AddCommandLine([$"{Section}:Host=127.0.0.1", $"{Section}:DataDirectory={Folder}/node", .. settings]);

@@ -26,6 +26,16 @@ public sealed class SharedSqliteFileSpec : TestBed
         Assert.Equal(isRefused, Record.Exception(() => SharedSqliteFile.RequireAbsolutePath(connection, environment)) is not null);
 
     [Fact]
+    public void A_replica_with_its_own_container_should_need_an_absolute_path_in_development_too()
+    {
+        var refusal = Assert.Throws<ConsensusConfigurationException>(
+            () => SharedSqliteFile.RequireAbsolutePath("Data Source=shop.db", "Development", processId: 1));
+
+        Assert.Contains("volume", refusal.Message, StringComparison.Ordinal);
+        SharedSqliteFile.RequireAbsolutePath($"Data Source={Path.GetFullPath("shop.db")}", "Development", processId: 1);
+    }
+
+    [Fact]
     public void A_process_without_a_host_should_be_refused_before_it_creates_the_file()
     {
         Config settings = $"akka.consensus {{ in-database = on, data-dir = {Quoted(Folder)} }}";
