@@ -91,11 +91,14 @@ public sealed class InterruptedHandOffSpec : ClusteredHosts
         var coordinator = await path.ResolveOne(Patience);
         system.Stop(coordinator);
 
-        // From 1.5.77 on, Akka handles the repeated request itself.
+        // From 1.5.77 on, Akka handles the repeated request itself. The stop then ends first, and the shard may start here again.
         if (typeof(ShardRegion).Assembly.GetName().Version >= new Version(1, 5, 77))
         {
             await coordinator.WatchAsync().WaitAsync(Patience);
             gate.TrySetResult();
+            await entity.WatchAsync().WaitAsync(Patience);
+            Assert.NotEqual(entity, await Find<ShardRegion>(host).Ask<IActorRef>("a", Patience));
+            return;
         }
 
         await gate.Task.WaitAsync(Patience);
