@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Akka.Actor;
 using Akka.Consensus.Cli.Lab.Bench;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Hosting;
 using Medallion.Threading.Postgres;
 using Microsoft.AspNetCore.Builder;
@@ -63,7 +63,7 @@ internal static class Replica
         {
             var callers = JsonSerializer.Deserialize<Callers>(line)!;
             if (kind == LockKind.Consensus)
-                UntilAsync(() => IsComplete(app.Services, callers.Nodes)).Wait();
+                UntilAsync(() => IsCompleteAsync(app.Services, callers.Nodes)).Wait();
             answers.WriteLine(JsonSerializer.Serialize(MeasureAsync(callers, pair).Result));
         }
     }
@@ -81,9 +81,10 @@ internal static class Replica
         await (await wanted.AcquireAsync()).DisposeAsync();
     }
 
-    private static bool IsComplete(IServiceProvider services, int nodes) =>
-        Consensus.Get(services.GetRequiredService<ActorSystem>()).Peers.Identity.Membership is { IsChanging: false } group
-        && group.Voters.Length == Fleet.Voters && group.Members.Length >= nodes;
+    // It asks the leader, because a replica that stands by knows no members.
+    private static async Task<bool> IsCompleteAsync(IServiceProvider services, int nodes) =>
+        await services.GetRequiredService<IConsensusMembers>().ListAsync() is { IsChanging: false, Members: var members }
+        && members.Count(member => member.Role == MemberRole.Voter) == Fleet.Voters && members.Count >= nodes;
 
     private static async Task<Timing> MeasureAsync(Callers callers, Func<string, Task> pair)
     {
