@@ -36,7 +36,7 @@ public sealed partial class HelpSpec
 
     [Fact]
     public void The_version_should_name_the_release_and_the_format() =>
-        Assert.Matches($@"^2\.0\.0(\.\d+)?(\+[0-9a-f]{{8}})? \(format {Core.Members.Versions.Current}\)", OutputOf("--version"));
+        Assert.Matches($@"^3\.0\.0(\.\d+)?(\+[0-9a-f]{{8}})? \(format {Core.Members.Versions.Current}\)", OutputOf("--version"));
 
     private static string OutputOf(string arguments)
     {
