@@ -111,8 +111,21 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
     public async Task SetThrottleAsync(ActorSystem process, int node, ThrottleTransportAdapter.Direction direction, ThrottleMode mode)
     {
         var transport = ((IRemoteActorRefProvider)((ExtendedActorSystem)process).Provider).Transport;
-        if (!await transport.ManagementCommand(new SetThrottle(Address.Parse(ContactOf(node)), direction, mode)))
-            throw new InvalidOperationException("The transport has no throttle adapter.");
+        var command = new SetThrottle(Address.Parse(ContactOf(node)), direction, mode);
+        await Wait.UntilAsync(async () =>
+        {
+            try
+            {
+                if (!await transport.ManagementCommand(command))
+                    throw new InvalidOperationException("The transport has no throttle adapter.");
+                return true;
+            }
+            catch (AggregateException thrown) when (thrown.GetBaseException() is AskTimeoutException)
+            {
+                // Akka's throttle queues a command that arrives during its start, and forgets the sender. Setting a limit is idempotent.
+                return false;
+            }
+        }, () => "Akka's throttle does not respond");
     }
 
     /// <summary>Ends an ActorSystem without telling the others. Leaving the cluster in order takes seconds.</summary>

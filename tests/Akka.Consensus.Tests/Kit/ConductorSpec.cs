@@ -19,13 +19,7 @@ public sealed class ConductorSpec(ITestOutputHelper output) : ConsensusSpec(outp
 
         await Conductor.BlackholeAsync(Roles[0], Roles[1], Direction.Send);
         toOther.Tell("dropped");
-
-        // GetStatusAsync may be answered by the third node, which still hears the first.
-        var system = (ExtendedActorSystem)Cluster[Roles[1]].System;
-        var own = new NodeGateway(system, system.Provider.DefaultAddress);
-        await UntilAsync(async () =>
-            await own.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), TimeSpan.FromSeconds(1), default) is { } status
-            && status.Voters.Any(v => v.Node.Value == Roles[0].Name && !v.IsHeard));
+        await UntilUnheardAsync(Roles[0], Roles[1]);
         toOne.Tell("passes");
         await one.ExpectMsgAsync("passes", Patience);
 
@@ -71,6 +65,21 @@ public sealed class ConductorSpec(ITestOutputHelper output) : ConsensusSpec(outp
         await UntilAsync(() => Akka.Cluster.Cluster.Get(Cluster[Roles[index]].System).State.Members.Count == 3);
     }
 
+    [Fact(DisplayName = "A link should be cut although Akka's throttle leaves the first command without a response")]
+    public async Task A_command_without_a_response_should_be_repeated()
+    {
+        var throttle = (ActorRefWithCell)await Cluster[Roles[1]].System
+            .ActorSelection("/system/transports/throttlermanager*").ResolveOne(Patience);
+        throttle.Suspend();
+
+        var cut = Conductor.BlackholeAsync(Roles[0], Roles[1], Direction.Send);
+        await UntilAsync(() => cut.IsCompleted || throttle.Underlying.NumberOfMessages > 1);
+        throttle.Resume();
+
+        await cut;
+        await UntilUnheardAsync(Roles[0], Roles[1]);
+    }
+
     [Fact(DisplayName = "A barrier should hold all until the last has come, and a node's failure should end the others' wait")]
     public async Task Barriers_should_hold_and_break()
     {
@@ -86,6 +95,16 @@ public sealed class ConductorSpec(ITestOutputHelper output) : ConsensusSpec(outp
         await Assert.ThrowsAsync<FormatException>(
             () => RunOnAsync(node => node.IsNode(Roles[0]) ? throw new FormatException() : node.EnterBarrierAsync("never")));
         await Assert.ThrowsAsync<InvalidOperationException>(() => RunOnAsync(node => node.EnterBarrierAsync(node.Role.Name)));
+    }
+
+    private async Task UntilUnheardAsync(RoleName node, RoleName at)
+    {
+        // GetStatusAsync may be answered by the third node, which still hears the first.
+        var system = (ExtendedActorSystem)Cluster[at].System;
+        var own = new NodeGateway(system, system.Provider.DefaultAddress);
+        await UntilAsync(async () =>
+            await own.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), TimeSpan.FromSeconds(1), default) is { } status
+            && status.Voters.Any(v => v.Node.Value == node.Name && !v.IsHeard));
     }
 
     private Task<IActorRef> ResolveAsync(RoleName from, RoleName at, IActorRef actor) => Cluster[from].System
