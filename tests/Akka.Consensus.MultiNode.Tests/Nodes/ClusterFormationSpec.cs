@@ -23,6 +23,19 @@ public sealed class ClusterFormationSpec
         Assert.Equal(may, ClusterFormation.MayForm(status, outside.Split(' ').ToHashSet(), TimeSpan.FromSeconds(seconds)));
     }
 
+    [Theory(DisplayName = "A response without a member should show that a voter or this node is outside, but not that another learner is")]
+    [InlineData("voter", false, true)]
+    [InlineData("self", false, true)]
+    [InlineData("learner", false, false)]
+    [InlineData("voter", true, false)]
+    public void Only_a_node_that_reports_on_itself_should_count_as_outside(string responder, bool hasMember, bool isOutside)
+    {
+        var status = new GroupStatus("default", "voter", "1.voter", responder,
+            [new MemberStatus("voter", null, Reachable: true, hasMember, "leader")]);
+
+        Assert.Equal(isOutside ? [responder] : [], ClusterFormation.OutsideOf([status], "self"));
+    }
+
     [Fact(DisplayName = "A voter that has missed the restart of the majority should vote, be named in a warning, and join at its restart")]
     [Trait("Tier", "long")]
     public async Task A_voter_in_the_former_cluster_should_be_named()

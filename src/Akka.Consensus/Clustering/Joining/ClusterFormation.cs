@@ -56,6 +56,19 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         status.Members.All(m => outside.Contains(m.Id))
         || (sure > Silence && outside.Count * 2 > status.Members.Count && status.Members.All(m => !m.Reachable || outside.Contains(m.Id)));
 
+    /// <summary>The nodes whose responses show that they are in no cluster.</summary>
+    /// <remarks>
+    /// A response lists only the voters, so a learner's says nothing about that learner. Another node than this one may be such a
+    /// responder, because a relay responds in place of the node that was asked (see <see cref="Core.Client.Detour"/>).
+    /// </remarks>
+    /// <param name="answers">The responses.</param>
+    /// <param name="self">This node, which knows that it is outside.</param>
+    internal static HashSet<string> OutsideOf(IEnumerable<GroupStatus> answers, string self) =>
+    [
+        .. answers.Where(answer => answer.AnsweredBy == self || answer.Members.Any(m => m.Id == answer.AnsweredBy))
+            .Where(answer => !answer.Members.Any(m => m.IsMember)).Select(answer => answer.AnsweredBy),
+    ];
+
     /// <summary>Each voter reports the members as it sees them itself. The first answer says which others are worth waiting for.</summary>
     private async Task<List<GroupStatus>> AskVotersAsync(CancellationToken stop)
     {
@@ -92,7 +105,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         }
         else
         {
-            _outside.UnionWith(answers.Select(answer => answer.AnsweredBy));
+            _outside.UnionWith(OutsideOf(answers, id));
         }
 
         // The seed nodes may have been replaced since this node was configured.
@@ -132,9 +145,9 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
     /// <summary>The lock of a voter that reports no cluster is its former process's, unless a founder has to wait to be up.</summary>
     private Predicate<Registration> MayRun(List<GroupStatus> answers)
     {
-        var outside = answers.FindAll(answer => !answer.Members.Any(m => m.IsMember));
+        var outside = OutsideOf(answers, Consensus.Get(system).Settings.NodeId.Value);
         var waitsToBeUp = _cluster.Settings.MinNrOfMembers > 1 || !_cluster.Settings.MinNrOfMembersOfRole.IsEmpty;
-        return member => waitsToBeUp || !outside.Exists(answer => answer.AnsweredBy == member.Node?.Value);
+        return member => waitsToBeUp || member.Node is not { } node || !outside.Contains(node.Value);
     }
 
     /// <summary>
