@@ -35,6 +35,29 @@ public sealed class LostMembersSpec
         Assert.Empty(_lost.All);
     }
 
+    [Fact]
+    public void A_member_that_has_taken_its_lock_again_should_be_reported_once()
+    {
+        Observe(LockEventKind.Granted, ClusterLocks.Member(Survivor), ClusterLocks.ValueOf(new NodeId("a")));
+
+        Assert.Equal([(Survivor, "a")], _lost.TakeGranted().Select(member => (member.Key, member.Value.Node?.Value)));
+        Assert.Empty(_lost.TakeGranted());
+    }
+
+    [Theory]
+    [InlineData(LockEventKind.Granted, ClusterLocks.DownedPrefix)]
+    [InlineData(LockEventKind.Lost, ClusterLocks.MemberPrefix)]
+    [InlineData(LockEventKind.Released, ClusterLocks.MemberPrefix)]
+    [InlineData(LockEventKind.Revoked, ClusterLocks.MemberPrefix)]
+    public void A_grant_should_not_be_reported_after_its_end(LockEventKind kind, string prefix)
+    {
+        Observe(LockEventKind.Granted, ClusterLocks.Member(Survivor), "Up");
+        Observe(LockEventKind.Granted, ClusterLocks.Member(Other), "Up");
+        Observe(kind, prefix + Other, "Up");
+
+        Assert.Equal([Survivor], _lost.TakeGranted().Keys);
+    }
+
     private void Observe(LockEventKind kind, string name, string? value) =>
         _lost.Observe(new LockEvent(LogIndex.Zero, kind, name, Owner: default, Token: default, value));
 }

@@ -95,6 +95,29 @@ public sealed class ClusterJoinerSpec : ClusteredHosts
             locks.Client.AcquireAsync(new Acquire(name, Waits: true), options, Patience, queued: null, CancellationToken.None);
     }
 
+    [Fact]
+    public async Task A_member_should_be_found_although_it_takes_its_lock_during_the_search()
+    {
+        var voter = await StartVoterOutsideAsync();
+        var (gone, survivor) = (NextPort, NextPort + 1);
+        await RegisterAsync(gone);
+        Task? registration = null;
+
+        // The search asks about the registered members after it has read the locks, and before it reads the events.
+        var found = await new ClusterJoiner(voter.System(), askedByAkka: []).FindRegisteredAsync((_, address) =>
+        {
+            registration ??= RegisterAsync(survivor);
+            Assert.True(SpinWait.SpinUntil(() => registration.IsCompletedSuccessfully, Patience));
+            return address.Port != gone;
+        });
+
+        Assert.Equal([survivor], found?.Select(address => address.Port!.Value));
+
+        Task RegisterAsync(int port) => Task.Run(() => LocksOf(voter).Client.AcquireAsync(
+            new Acquire(ClusterLocks.Member($"shop@127.0.0.1:{port}#1"), Waits: true),
+            new LockOptions { Value = ClusterLocks.ValueOf(node: null) }, Patience, queued: null, CancellationToken.None));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

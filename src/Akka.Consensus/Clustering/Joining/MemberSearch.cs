@@ -44,9 +44,11 @@ internal sealed class MemberSearch(ActorSystem system, JoinTargets targets)
         if (Running(registry.Members).Select(member => member.Address).ToList() is [_, ..] registered)
             return registered;
 
-        // The events are read after the locks, so they include the loss of each lock that was missing.
+        // The events are read after the locks, so they include the loss of each lock that was missing, and any grant since then.
         if (!await TryReadEventsAsync().ConfigureAwait(false))
             return null;
+        if (Running(_lost.TakeGranted()).Select(member => member.Address).ToList() is [_, ..] granted)
+            return granted;
         var waited = Clock.Now - (_lastLossAt < _quorumSince ? _lastLossAt.Value : _quorumSince.Value);
         var awaited = Running(_lost.All).Where(member => MayReturn(member.Registration, member.Address, waited))
             .Select(member => member.Address).ToList();
