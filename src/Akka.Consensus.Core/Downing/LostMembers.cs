@@ -39,8 +39,9 @@ internal sealed class LostMembers(string system)
         if (ClusterLocks.IdIn(happened.Name, ClusterLocks.MemberPrefix, system) is not { } id || happened.Text is not { } value)
             return;
 
-        // A cluster has run with a quorum since those losses, and has downed their members or replaced their cluster.
-        if (happened.Kind is LockEventKind.Granted or LockEventKind.Released)
+        // A cluster has run with a quorum since those losses, and has downed their members or replaced their cluster. A member that only
+        // takes its lost lock again does not show that: the others may be about to do the same.
+        if (happened.Kind == LockEventKind.Released || (happened.Kind == LockEventKind.Granted && !_members.Remove(id)))
             _members.Clear();
         var registration = Registration.Of(value, happened.Token, happened.Owner.Session);
         if (happened.Kind == LockEventKind.Lost)

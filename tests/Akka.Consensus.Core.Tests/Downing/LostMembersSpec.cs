@@ -36,6 +36,15 @@ public sealed class LostMembersSpec
     }
 
     [Fact]
+    public void A_member_should_stay_lost_when_another_survivor_takes_its_lock_again()
+    {
+        Observe(LockEventKind.Lost, ClusterLocks.Member(Other), "Up");
+        Observe(LockEventKind.Granted, ClusterLocks.Member(Other), "Up");
+
+        Assert.Equal([Survivor], _lost.All.Keys);
+    }
+
+    [Fact]
     public void A_member_that_has_taken_its_lock_again_should_be_reported_once()
     {
         Observe(LockEventKind.Granted, ClusterLocks.Member(Survivor), ClusterLocks.ValueOf(new NodeId("a")));
