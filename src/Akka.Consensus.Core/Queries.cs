@@ -118,6 +118,9 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
     /// <summary>That the seats' database is unavailable, or has lost rows; null for neither. Only the shell can tell.</summary>
     public string? DatabaseProblem { get; init; }
 
+    /// <summary>Whether the answering process is in an Akka cluster, even if it is not up yet. Only the shell can tell.</summary>
+    public bool HasJoined { get; init; }
+
     /// <summary>The name of the group. Only the shell can tell.</summary>
     public string Group { get; init; } = "";
 }

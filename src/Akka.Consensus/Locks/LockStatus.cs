@@ -150,6 +150,9 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
     /// <summary>Whether the voters have seats in a database.</summary>
     internal bool HasSeats { get; init; }
 
+    /// <inheritdoc cref="Core.StatusAnswer.HasJoined"/>
+    internal bool HasJoined { get; init; }
+
     /// <inheritdoc cref="Core.StatusAnswer.LeaderlessFor"/>
     internal TimeSpan? LeaderlessFor { get; init; }
 

@@ -203,6 +203,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         {
             Level = status.Level,
             HasSeats = status.HasSeats,
+            HasJoined = status.HasJoined,
             LeaderlessFor = status.LeaderlessFor,
             ForeignMembers = status.ForeignMembers,
             TransactionProblems = status.TransactionProblems,

@@ -61,6 +61,7 @@ internal static class AnswerMapping
                     IsLeaderHeard = status.IsLeaderHeard,
                     Level = status.Level,
                     HasSeats = status.HasSeats,
+                    HasJoined = status.HasJoined,
                     Machines = { status.Machines.Select(StateMachineMapping.ToProto) },
                     CannotSnapshot = status.CannotSnapshot,
                     Group = status.Group,
@@ -116,6 +117,7 @@ internal static class AnswerMapping
         {
             Level = Math.Max(Versions.First, from.StatusAnswer.Level),
             HasSeats = from.StatusAnswer.HasSeats || from.StatusAnswer.Level == Versions.Fifth,
+            HasJoined = from.StatusAnswer.HasJoined,
             Health = HealthMapping.FromProto(from.StatusAnswer.Health),
             Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
             LeaderlessFor = from.StatusAnswer.HasLeaderlessTicks ? TimeSpan.FromTicks(from.StatusAnswer.LeaderlessTicks) : null,

@@ -180,6 +180,22 @@ public sealed class ClusterJoinerSpec : ClusteredHosts
     }
 
     [Fact]
+    public async Task A_voter_should_form_no_cluster_beside_that_of_a_voter_that_is_not_up_yet()
+    {
+        string[] peers = [$"127.0.0.1:{NextPort}", $"127.0.0.1:{NextPort + 1}"];
+        var joining = await StartAsync(hocon: "akka.cluster.min-nr-of-members = 2", options: Voter("a"));
+        var outside = await StartAsync(akka => akka.AddSetup(new JoinDelay(system => system.WhenTerminated)), options: Voter("b"));
+        await LeaseGate.Of(joining.System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
+
+        await new ClusterFormation(outside.System(), announce: Assert.Fail).RunAsync(CancellationToken.None).WaitAsync(Patience);
+
+        await UntilUpAsync(joining, outside);
+
+        ConsensusOptions Voter(string id) =>
+            new() { NodeId = id, Members = ["a", "b"], Peers = [.. peers], DataDirectory = NodeNamed(id).DataDirectory };
+    }
+
+    [Fact]
     public async Task Without_the_provider_a_voter_should_form_no_cluster_beside_that_of_another_voter()
     {
         using IHost first = Create("a", NextPort), second = Create("b", NextPort + 1);

@@ -206,6 +206,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         new StatusAnswer(2, new NodeId("node-1"), Ballot, IsLeaderHeard: true,
             [new VoterStatus(new NodeId("node-1"), true, "akka.tcp://a@b:1", true),
                 new VoterStatus(new NodeId("node-2"), false, null, false)]),
+        new StatusAnswer(3, new NodeId("node-1"), Ballot, IsLeaderHeard: true, []) { HasJoined = true },
         new StatusAnswer(3, new NodeId("node-1"), Ballot, IsLeaderHeard: true, []) { Machines = [Report], CannotSnapshot = true },
         new MachineReports([Report, Report with { Digest = null }]),
         new MachineReports([Report with { LacksLocale = true }]),

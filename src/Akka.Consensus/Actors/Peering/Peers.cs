@@ -139,6 +139,13 @@ internal sealed class Peers
             _members.TryRemove(node, out _);
     }
 
+    /// <summary>Whether this process is in an Akka cluster, and has not begun to leave it.</summary>
+    public bool HasJoined => Akka.Cluster.Cluster.Get(_system) is
+    {
+        IsTerminated: false,
+        SelfMember.Status: Akka.Cluster.MemberStatus.Joining or Akka.Cluster.MemberStatus.WeaklyUp or Akka.Cluster.MemberStatus.Up,
+    };
+
     /// <summary>False once a voter begins to leave the cluster. One that has crashed is up until it is downed.</summary>
     public bool IsUp(NodeId node) => _members.ContainsKey(node);
 

@@ -177,6 +177,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     {
         Voters = [.. status.Voters.Select(peers.Describe)],
         Group = peers.Group,
+        HasJoined = peers.HasJoined,
         ForeignMembers = Identity.Foreign.Recent,
         TransactionProblems = peers.TransactionProblems.Recent,
         DatabaseProblem = peers.Database.FindProblem(self),

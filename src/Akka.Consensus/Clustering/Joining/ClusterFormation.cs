@@ -69,6 +69,13 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
             .Where(answer => !answer.Members.Any(m => m.IsMember)).Select(answer => answer.AnsweredBy),
     ];
 
+    /// <summary>
+    /// A voter that has joined reports no member until one is up. With our provider it registers, and downs the members that keep it from
+    /// being up, so its cluster is worth waiting for. Without, that cluster may stay stuck.
+    /// </summary>
+    private HashSet<string> FindOutside(List<GroupStatus> answers) =>
+        OutsideOf(answers.Where(answer => !(_hasLock && answer.HasJoined)), Consensus.Get(system).Settings.NodeId.Value);
+
     /// <summary>Each voter reports the members as it sees them itself. The first answer says which others are worth waiting for.</summary>
     private async Task<List<GroupStatus>> AskVotersAsync(CancellationToken stop)
     {
@@ -105,7 +112,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         }
         else
         {
-            _outside.UnionWith(OutsideOf(answers, id));
+            _outside.UnionWith(FindOutside(answers));
         }
 
         // The seed nodes may have been replaced since this node was configured.
@@ -143,9 +150,10 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         MayRun(await AskVotersAsync(stop).ConfigureAwait(false));
 
     /// <summary>The lock of a voter that reports no cluster is its former process's, unless a founder has to wait to be up.</summary>
+    /// <remarks>A founder of 2.0 does not report that it has joined.</remarks>
     private Predicate<Registration> MayRun(List<GroupStatus> answers)
     {
-        var outside = OutsideOf(answers, Consensus.Get(system).Settings.NodeId.Value);
+        var outside = FindOutside(answers);
         var waitsToBeUp = _cluster.Settings.MinNrOfMembers > 1 || !_cluster.Settings.MinNrOfMembersOfRole.IsEmpty;
         return member => waitsToBeUp || member.Node is not { } node || !outside.Contains(node.Value);
     }
