@@ -310,6 +310,9 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
         }
         catch (Exception broken) when (broken is IOException or ObjectDisposedException)
         {
+            // The end is reported before the thread that reads has noticed it.
+            _failure ??= ExplainClosing();
+
             // Part of a frame may have been sent, so nothing may follow it.
             End();
         }
